@@ -44,7 +44,7 @@ function eventText(step: Extract<CounterexampleStep, { type: 'event' }>): string
     case 'halt':
       return `${listed(hosts)} ${exitText(event)}${back === undefined ? '' : `, and ${back}`}`;
     case 'boot':
-      return `${listed(hosts)} ${event.isReboot ? 'rebooted' : 'restarted'}`;
+      return `${listed(hosts)} ${bootText(event)}`;
     case 'statement':
       return [`${sessionText(event)}: ${statementText(briefly(event))}`, ...effectTexts(event, missed)].join(
         '; ',
@@ -86,8 +86,19 @@ export const exitText = ({ code }: Pick<TraceEventOf<'halt'>, 'code'>): string =
   typeof code === 'number' ? `exited with status ${code}` : `exited because of a disk error (${code})`;
 
 /** A machine that restarts at once was never seen to be down. */
-const backText = ({ isReboot }: TraceEventOf<'boot'>, afterUs: number): string =>
-  `${isReboot ? 'rebooted' : 'restarted'} ${afterUs < 1000 ? 'at once' : `${span(Math.round(afterUs / 1000) * 1000)} later`}`;
+const backText = (boot: TraceEventOf<'boot'>, afterUs: number): string =>
+  bootText(boot, afterUs < 1000 ? ' at once' : ` ${span(Math.round(afterUs / 1000) * 1000)} later`);
+
+/** `restarted`; `rebooted 1 s later, losing the writes to log whose sync had failed`. */
+function bootText({ reboot }: TraceEventOf<'boot'>, when = ''): string {
+  if (reboot === undefined) return `restarted${when}`;
+  const { dropped, inMemory } = reboot;
+  const losses = [
+    ...(dropped.length === 0 ? [] : [`the writes to ${filesText(dropped)} whose sync had failed`]),
+    ...(inMemory.length === 0 ? [] : [inMemoryText(inMemory)]),
+  ];
+  return `rebooted${when}${losses.length === 0 ? '' : `, losing ${listed(losses)}`}`;
+}
 
 /** `the recovery phase began; n4 stayed down, n5 stayed partitioned`. */
 function recoveryText({ unhealed }: Extract<CounterexampleStep, { type: 'recovery' }>): string {
@@ -117,6 +128,12 @@ export function killText(kill: TraceEventOf<'kill'>, back?: string, isOfSeveral 
 /** At most this many of the files that have lost writes are named. */
 const filesMax = 2;
 
+const filesText = (files: readonly string[]): string =>
+  files.length > filesMax ? counted(files.length, 'file') : listed(files);
+
+const inMemoryText = (files: readonly string[]): string =>
+  `${filesText(files)} (kept only in memory, on tmpfs)`;
+
 function diskLossTexts({ storage, changesLost, namesLost = [], writesLost }: TraceEventOf<'kill'>): string[] {
   if (storage === 'wipe') return ['lost its disk'];
   // The last rename says most: programs commit their data with it.
@@ -125,14 +142,14 @@ function diskLossTexts({ storage, changesLost, namesLost = [], writesLost }: Tra
   const inMemory = writesLost?.filter(({ wasInMemory }) => wasInMemory) ?? [];
   const known = onDisk?.reduce((sum, { count }) => sum + count, 0);
   const writes = known ?? (name === undefined ? changesLost : 0);
-  const named = (lost: readonly { readonly file: string }[]) =>
-    lost.length > filesMax ? counted(lost.length, 'file') : listed(lost.map(({ file }) => file));
   return [
     ...(name === undefined ? [] : [`lost the unsynced ${nameChangeText(name)}`]),
     ...(writes === 0
       ? []
-      : [`lost ${counted(writes, 'unsynced write')}${onDisk?.length ? ` to ${named(onDisk)}` : ''}`]),
-    ...(inMemory.length === 0 ? [] : [`lost ${named(inMemory)} (kept only in memory, on tmpfs)`]),
+      : [
+          `lost ${counted(writes, 'unsynced write')}${onDisk?.length ? ` to ${filesText(onDisk.map(({ file }) => file))}` : ''}`,
+        ]),
+    ...(inMemory.length === 0 ? [] : [`lost ${inMemoryText(inMemory.map(({ file }) => file))}`]),
   ];
 }
 

@@ -139,6 +139,14 @@ test('/dev/shm survives a crash of the process, but not a power failure', async 
   expect(printed).toEqual(['x', 'xx', 'x']);
 });
 
+test('files cannot be renamed or linked between /dev/shm and the disk', async () => {
+  const program = `
+    fs.writeFileSync('/dev/shm/a', '');
+    for (const [move, to] of [[fs.renameSync, '/b'], [fs.linkSync, '/b'], [fs.renameSync, '/dev/shm/b']])
+      try { move('/dev/shm/a', to); console.log('ok'); } catch (error) { console.log(error.code); }`;
+  expect(await printedBy(program, {}, waits)).toEqual(['EXDEV', 'EXDEV', 'ok']);
+});
+
 test('a write with O_DSYNC does not make the other pages of its file durable', async () => {
   const program = `
     const [plain, syncing] = [fs.openSync('pages', 'a+') && fs.openSync('pages', 'r+'), fs.openSync('pages', fs.constants.O_RDWR | fs.constants.O_DSYNC)];
@@ -188,8 +196,68 @@ describe('after a failed sync', () => {
     expect(printed).toEqual(['found 0', 'found 1']);
   });
 
+  test('each descriptor that was open reports the error once', async () => {
+    const program = `
+      const [a, b] = [fs.openSync('log', 'a'), fs.openSync('log', 'a')];
+      setTimeout(() => {
+        fs.writeSync(a, 'a');
+        fs.writeSync(b, 'b');
+        const sync = (fd) => { try { fs.fsyncSync(fd); return 'ok'; } catch (error) { return error.code; } };
+        console.log([sync(a), sync(fs.openSync('log', 'a')), sync(b), sync(b), sync(a)].join(' '));
+      }, 2000);`;
+    expect(await printedBy(program, {}, failsSyncs)).toEqual(['EIO ok EIO ok ok']);
+  });
+
+  test('both of two concurrent writes with O_DSYNC to one page fail', async () => {
+    const program = `
+      const { O_APPEND, O_CREAT, O_DSYNC, O_WRONLY } = fs.constants;
+      const fds = [1, 2].map(() => fs.openSync('log', O_APPEND | O_CREAT | O_DSYNC | O_WRONLY));
+      setTimeout(() => fds.forEach((fd) => fs.write(fd, 'x', (error) => console.log(error?.code))), 2000);`;
+    expect(await printedBy(program, { disk: { write: '1ms', sync: '5ms' } }, failsSyncs)).toEqual([
+      'EIO',
+      'EIO',
+    ]);
+  });
+
+  const briefErrors = {
+    at: '1s',
+    for: '2s',
+    disk: { targets: ['n'], 'io-error': { odds: '100%', on: 'sync' } },
+  };
+
+  test.each([
+    ['an exit soon after the fault', 'setTimeout(() => process.exit(1), 3000);', 0],
+    ['an exit long after the fault', 'setTimeout(() => process.exit(1), 48000);', 1],
+    ['a TypeError during the fault', 'null.x;', 1],
+  ])('%s gives the right number of findings', async (_, onError, count) => {
+    const value = {
+      machines: { n: programOf(writer(onError)) },
+      duration: '60s',
+      recovery: '0s',
+      faults: [briefErrors],
+    };
+    const { scenario, catalogue } = (await loadInput(value as ScenarioValue, {})).loaded;
+    expect((await runGuarded(scenario, '1', catalogue, {})).violations).toHaveLength(count);
+  });
+
+  test('a much later crash is no reboot, and a later write to the same page saves the dropped one', async () => {
+    const program = `${writer("setTimeout(() => { fs.writeSync(fd, 'y'); fs.fsyncSync(fd); }, 2000);")}
+      fs.appendFileSync('/dev/shm/boots', 'b');
+      console.log(fs.readFileSync('/dev/shm/boots', 'utf8') + fs.readFileSync('log', 'utf8'));`;
+    const printed = await printedBy(program, {}, async (sim) => {
+      const fault = sim.fault({ disk: { targets: ['n'], 'io-error': { odds: '100%', on: 'sync' } } });
+      await sim.sleep('3s');
+      fault.heal();
+      await sim.sleep('15s');
+      await crash(sim, 'keep');
+      await crash(sim, 'lose-all');
+    });
+    expect(printed.filter((line) => line.startsWith('b'))).toEqual(['b', 'bbxy', 'bxy']);
+  });
+
   test.each([
     [{}, true],
+    [{ faults: ['kill', 'disk'] }, true],
     [{ faults: ['kill'] }, undefined],
     [{ storage: ['keep'] }, undefined],
   ])('the nemesis %j may cause one: %s, also once it is written to a file', async (nemesis, expected) => {
@@ -197,5 +265,6 @@ describe('after a failed sync', () => {
     const { scenario, catalogue } = await load({ machines: { n: programOf('') }, nemesis });
     const again = await load(writeScenario(scenario, catalogue));
     expect([scenario.nemesis!.failsSyncs, again.scenario.nemesis!.failsSyncs]).toEqual([expected, expected]);
+    expect(again.scenario.nemesis!.faults).toEqual(scenario.nemesis!.faults);
   });
 });

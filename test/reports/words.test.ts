@@ -217,6 +217,16 @@ describe('steps of a counterexample', () => {
     ],
     [{ ...position, type: 'boot', host: 'n1', incarnation: 2 }, 'n1 restarted'],
     [
+      {
+        ...position,
+        type: 'boot',
+        host: 'n1',
+        incarnation: 2,
+        reboot: { dropped: ['log'], inMemory: ['/run/pid'] },
+      },
+      'n1 rebooted, losing the writes to log whose sync had failed and /run/pid (kept only in memory, on tmpfs)',
+    ],
+    [
       { ...position, type: 'halt', host: 'n1', incarnation: 2, code: 'io' },
       'n1 exited because of a disk error (io)',
     ],

@@ -3,6 +3,7 @@
 import type { DiskErrorCode, HostId } from '../../../protocols/host.ts';
 import type { SourceLocation } from '../source-location.ts';
 import type { LostName } from './disk/directory.ts';
+import type { RebootLoss } from './disk/disk.ts';
 import type { LossReason, PacketRole, SocketFacts, TcpFailure } from './network/packet.ts';
 import type { PacketIdentity } from './network/packet-identities.ts';
 import type { StatementReadWriteSet, Task } from './programs/accesses.ts';
@@ -120,9 +121,8 @@ export interface LostWrites {
 
 /** What happened on one machine, by type. */
 interface HostEvents {
-  /** The program started. `incarnation` counts from 1. */
-  /** `isReboot`: a sync had failed, so the machine has also emptied its page cache. */
-  readonly boot: { readonly incarnation: number; readonly isReboot?: true };
+  /** The program started. `incarnation` counts from 1. `reboot`: what the machine has lost by rebooting after a failed sync. */
+  readonly boot: { readonly incarnation: number; readonly reboot?: RebootLoss };
   /** The program was killed. `changesLost`: unsynced changes that its disk lost. `namesLost`: those of them that concern names; `writesLost`: the others, by file. */
   readonly kill: {
     readonly incarnation: number;

@@ -3,9 +3,8 @@
 import { existsSync } from 'node:fs';
 import { posix } from 'node:path';
 import { processEndName } from '../../engine/verdict/fatal-errors.ts';
-import type { ProcessHost } from '../../engine/world/programs/process-host.ts';
 import type { Refusal } from '../../sandbox/guards/unsupported.ts';
-import { diskErrorText, givingUpMs } from '../process/system/supervision.ts';
+import { diskErrorText, givingUpMs, mistakeText } from '../process/system/supervision.ts';
 import { programNameIn } from './command/names.ts';
 import type { LinuxKernel } from './kernel.ts';
 import type { LinuxProcess } from './processes/process.ts';
@@ -64,20 +63,24 @@ export class FailureTrail {
   }
 }
 
-/** The error of the disk because of which a process has given up, if any. A crash may be the damage that an ignored error has done. */
+/**
+ * The error of the disk because of which a process has given up, if any. `abort` is a deliberate end, but any other crash may be the damage
+ * that an ignored error has done.
+ */
 export function diskErrorBehind(
   process: LinuxProcess,
   { diskError, host }: LinuxKernel,
-  lastWords: string,
+  lastLines: readonly string[],
 ): unknown {
-  if (diskError === undefined || host.run.nowUs >= diskError.atUs + 1000 * givingUpMs) return undefined;
-  const abortsBecauseOfIt = statusOf(process) === 128 + SIGABRT && diskErrorText.test(lastWords);
-  return !hasCrashed(process) || abortsBecauseOfIt ? diskError.error : undefined;
+  const status = statusOf(process);
+  const aborts = status === 128 + SIGABRT;
+  if ((hasCrashed(process) && !aborts) || mistakeText.test(lastLines.at(-1) ?? '')) return undefined;
+  const reason = host.reasonToGiveUp(givingUpMs);
+  if (reason !== undefined || diskError === undefined || status === 0) return reason;
+  // Any other error only explains a failure that follows at once, and an `abort` that names it.
+  const isRecent = host.run.nowUs < diskError.atUs + 1000 * givingUpMs;
+  return isRecent && (!aborts || diskErrorText.test(lastLines.join('\n'))) ? diskError.error : undefined;
 }
-
-/** See `ProcessHost.reasonToGiveUp`. `abort` is a deliberate end, but a bad pointer is not. */
-export const reasonToGiveUp = (process: LinuxProcess, host: ProcessHost): unknown =>
-  !hasCrashed(process) || statusOf(process) === 128 + SIGABRT ? host.reasonToGiveUp(givingUpMs) : undefined;
 
 /** A command or a file that a process has not found, although that is no fault of its own. */
 export function missingBehind(

@@ -18,7 +18,6 @@ import {
   hasCrashed,
   missingBehind,
   nameOf,
-  reasonToGiveUp,
   statusOf,
 } from './failures.ts';
 import { LinuxKernel, type MachineImage } from './kernel.ts';
@@ -158,12 +157,14 @@ class RunningCommand {
     const culprit = hasFailed ? this.#trail.culpritFor(process, run.nowUs) : undefined;
     const isLast = [...this.#kernel.processes.values()].every(({ termination }) => termination !== undefined);
     const isFatal = culprit !== undefined && (process === this.#main || failsMachine(process, isLast));
-    const mayGiveUp = (isFatal || isLast) && !this.#isStopping && this.#options.takesEnd === undefined;
-    const reason = mayGiveUp ? reasonToGiveUp(culprit ?? process, this.#host) : undefined;
-    if (reason !== undefined) {
-      for (const writer of this.#writers) writer.flush();
-      this.#host.uncaught(reason);
-    } else if (isFatal) this.#fail(culprit);
+    if (isFatal || isLast) for (const writer of this.#writers) writer.flush();
+    const mayGiveUp = (isFatal || (isLast && !this.#isStopping)) && this.#options.takesEnd === undefined;
+    const diskError = mayGiveUp
+      ? diskErrorBehind(culprit ?? process, this.#kernel, this.#lastLines)
+      : undefined;
+    // The world knows what to do with a program that gives up because of its disk.
+    if (diskError !== undefined) this.#host.uncaught(diskError);
+    else if (isFatal) this.#fail(culprit);
     else if (isLast) this.#finish(this.#main);
     else if (hasFailed && (process.hasListened || hasCrashed(process)))
       run.missingFeatures.note({ kind: 'process', name: nameOf(process), host: id });
@@ -173,18 +174,14 @@ class RunningCommand {
   #fail(culprit: LinuxProcess): void {
     const [host, kernel] = [this.#host, this.#kernel];
     const { restartMs, mayCrash, takesEnd } = this.#options;
-    for (const writer of this.#writers) writer.flush();
     const lastWords = this.#lastLines.join('\n');
-    const diskError = diskErrorBehind(culprit, kernel, lastWords);
     // The program of a set-up fails until the servers are ready, whatever it has tried on the way.
     const unsupported =
       kernel.unsupportedCalls.mentionedIn(lastWords) ??
-      (takesEnd || diskError ? undefined : kernel.unsupportedCalls.justMet());
+      (takesEnd ? undefined : kernel.unsupportedCalls.justMet());
     const refusal = unsupported ?? missingBehind(culprit, kernel, lastWords);
     if (refusal !== undefined) refuse(refusal);
     host.run.missingFeatures.gaveUp(host.id, [this.#lastLines]);
-    // The world knows what to do with a program that gives up because of its disk.
-    if (diskError !== undefined && takesEnd === undefined) host.uncaught(diskError);
     const isExempt =
       mayCrash ||
       host.run.disturbances.disturbedStarts.has(host.id) ||
@@ -197,7 +194,6 @@ class RunningCommand {
     const host = this.#host;
     const { restartMs, graceMs, takesEnd } = this.#options;
     const status = statusOf(cause);
-    for (const writer of this.#writers) writer.flush();
     this.#isCrash = hasCrashed(cause) || ('signal' in cause.termination! && graceMs === undefined);
     if (!this.#isStopping && takesEnd?.({ status })) this.#shutDown();
     else if (host.isRunning) {

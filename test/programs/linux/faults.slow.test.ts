@@ -196,6 +196,26 @@ except OSError: os.abort()`,
     expect(n).toEqual(['False 0', 'True', 'False 0']);
   });
 
+  test('writes only whole sectors with O_DIRECT, and hears of a failed sync on each open file', async () => {
+    const run = script(
+      'direct.py',
+      `import errno, mmap, os, time
+def attempt(call, *args):
+    try: call(*args); return "ok"
+    except OSError as error: return errno.errorcode[error.errno]
+a, b = (os.open("/data/a", os.O_WRONLY | os.O_CREAT | os.O_DIRECT) for _ in "ab")
+page = memoryview(mmap.mmap(-1, 4096))
+print(*(attempt(os.pwrite, a, page[:size], at) for size, at in [(100, 0), (512, 100), (512, 512)]))
+print(*(attempt(os.fsync, fd) for fd in (a, b, b)))
+time.sleep(1000)`,
+    );
+    const { n } = await outputsOf({ n: run }, async (sim) => {
+      sim.fault({ disk: { targets: ['n'], 'failed-sync': true } });
+      await sim.sleep('1s');
+    });
+    expect(n).toEqual(['EINVAL EINVAL ok', 'EIO EIO ok']);
+  });
+
   test('reaches a Node program at localhost, until the network is partitioned', async () => {
     const server = script(
       'server.cjs',

@@ -2,6 +2,7 @@
 
 import type { Part } from '../../../../protocols/building-blocks/system.ts';
 import { isMap } from '../../../check/plain.ts';
+import { allowsFault } from '../../world/faults/permissions.ts';
 import { assumes, respecting, strictestOf } from '../assumptions.ts';
 import type { Catalogue } from '../catalogue/catalogue.ts';
 import { isBuiltIn } from '../catalogue/catalogue.ts';
@@ -102,13 +103,14 @@ function forAnySystem(sections: Sections, written: DataMap, { workloads }: Catal
   };
 }
 
-/** Lets syncs of programs fail, unless the file chooses the kinds of faults. Like a torn power failure, that can leave a hole in a file. */
+/** Lets syncs of programs fail, if the file lists `disk` or leaves the kinds of faults open. Like a torn power failure, that can leave a hole in a file. */
 function withFailedSyncs(sections: Sections, written: DataMap): Sections {
   const { nemesis, machines = {}, assumes: assumed } = sections;
   const given = isMap(written.nemesis) ? written.nemesis : {};
   const isDefault = !('faults' in given) && given.swarm !== false && !assumed?.synchrony;
   const mayTear = nemesis?.storage?.includes('torn') ?? true;
-  if (nemesis === undefined || !isDefault || !mayTear || !runsPrograms(machines)) return sections;
+  if (nemesis === undefined || !runsPrograms(machines)) return sections;
+  if (!(isDefault && mayTear) && !allowsFault(nemesis, 'disk')) return sections;
   return { ...sections, nemesis: { ...nemesis, failsSyncs: true } };
 }
 

@@ -63,8 +63,9 @@ export function writeScenario(scenario: Scenario, catalogue: Catalogue): Written
   if (isOpen(scenario, 'nemesis.faults') && !isOpen(scenario, 'nemesis.every')) delete nemesis.faults;
   // Likewise, listing the kinds of faults would fix `spares` and `disk.write`. If either is open, the original did not list the kinds.
   if (isOpen(scenario, 'spares') || isOpen(scenario, 'disk.write')) delete nemesis.faults;
-  // Only the default kinds include failed syncs.
-  if (scenario.nemesis?.failsSyncs) delete nemesis.faults;
+  // A list of kinds without `disk` would rule out failed syncs.
+  const listsDisk = scenario.nemesis?.faults.some(({ kind, weight }) => kind === 'disk' && weight > 0);
+  if (scenario.nemesis?.failsSyncs && !listsDisk) delete nemesis.faults;
   if (varied.some(({ isRequested, alternatives }) => isRequested && !alternatives)) nemesis.swarm = true;
   const { incidents } = scenario.nemesis ?? {};
   if (incidents !== undefined) for (const key of ['every', 'lasts']) delete nemesis[key];

@@ -15,6 +15,14 @@ export interface DiskTraits {
   readonly atomicRenames: boolean;
 }
 
+/** The names of the files that a reboot has affected. */
+export interface RebootLoss {
+  /** These have lost the writes that a failed sync had dropped. */
+  readonly dropped: readonly string[];
+  /** These are gone, because they were in a folder such as /dev/shm. */
+  readonly inMemory: readonly string[];
+}
+
 const traitsDefault: DiskTraits = { capacityBytes: Number.POSITIVE_INFINITY, atomicRenames: true };
 
 export class StoredFiles {
@@ -179,8 +187,12 @@ export class StoredFiles {
   }
 
   /** An orderly reboot writes all changes first. It only loses what is in memory, and the writes that failed syncs have dropped. */
-  reboot(): void {
+  reboot(): RebootLoss {
+    const dropped = this.#directory.files().flatMap(([name, file]) => (file.hasDroppedPages ? [name] : []));
+    const inMemory: string[] = [];
+    this.#emptyMemory((_, name) => inMemory.push(name));
     this.losePower(() => 0);
+    return { dropped, inMemory };
   }
 
   /** Returns how many changes were lost. */

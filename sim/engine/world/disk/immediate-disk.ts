@@ -7,7 +7,13 @@ import { DiskError } from '../../../../protocols/host.ts';
 import type { Incarnation } from '../machines/incarnation.ts';
 import type { StoredFiles } from './disk.ts';
 import type { DiskOperation } from './disk-faults.ts';
-import type { ByteRange } from './stored-file.ts';
+import type { ByteRange, StoredFile } from './stored-file.ts';
+
+/** What an open file remembers, so that it reports each failed sync of its file once, whoever has asked for that sync. */
+export interface SyncErrorCursor {
+  /** The value of `StoredFile.syncFailures` when the file was opened, or last synced. */
+  syncFailuresSeen: number;
+}
 
 export class ImmediateDisk {
   readonly #incarnation: Incarnation;
@@ -72,7 +78,7 @@ export class ImmediateDisk {
       const error = diskFull('write', name);
       if (room <= 0) throw error;
       this.files.write(name, offset, bytes.subarray(0, room));
-      this.#incarnation.shortWrite = { error, atUs: world.nowUs };
+      this.#incarnation.diskTrouble.writeWasCut(error);
       return room;
     }
     if (!this.#faults.some((fault) => fault.misdirect?.(name, offset, bytes))) {
@@ -98,8 +104,9 @@ export class ImmediateDisk {
   /**
    * Like `sync`, which the returned function ends. What is written in between does not become durable.
    * @param range the part of the file that must become durable. Default: all of it
+   * @param cursor that of the open file through which the program syncs
    */
-  beginSync(name: string, range?: ByteRange): () => void {
+  beginSync(name: string, range?: ByteRange, cursor?: SyncErrorCursor): () => void {
     const { files } = this;
     if (files.isInMemory(name)) return () => {};
     const { machine } = this.#incarnation;
@@ -108,6 +115,8 @@ export class ImmediateDisk {
     const isDirty = hasChanges || !files.namesAreDurable;
     disks.syncs += 1;
     if (hasChanges && !machine.sharesDisk) disks.syncingHosts.add(machine.id);
+    const file = files.file(name);
+    if (file !== undefined) file.hasPageCache = true;
     const ends = [files.beginSync(name, range), files.beginSyncNames()];
     return () => {
       const error =
@@ -116,13 +125,12 @@ export class ImmediateDisk {
           : this.failure('sync', 'sync', name);
       const lies = error === undefined && this.#faults.some((fault) => fault.lies?.(isDirty));
       for (const end of ends) end(error !== undefined ? 'fails' : lies ? 'lies' : 'honest');
-      if (error !== undefined) {
-        this.#incarnation.failedSync ??= error;
-        // Other machines go on using a shared disk, so its cache stays.
-        machine.needsReboot = disks.rebootsAfterFailedSync && !machine.sharesDisk;
-        throw error;
-      }
-      for (const fault of this.#faults) fault.afterSync?.();
+      const hasMissedFailure = file !== undefined && cursor !== undefined && catchUp(cursor, file);
+      if (error === undefined) for (const fault of this.#faults) fault.afterSync?.();
+      const reported = error ?? (hasMissedFailure ? this.#ioError('sync', name) : undefined);
+      if (reported === undefined) return;
+      this.#incarnation.diskTrouble.syncFailed(reported);
+      throw reported;
     };
   }
 
@@ -149,6 +157,13 @@ export class ImmediateDisk {
     if (faults.some((fault) => fault.isFull?.())) return size;
     return Math.min(length, size + Math.max(0, capacityBytes - files.usedBytes()));
   }
+}
+
+/** Returns whether a sync of the file has failed since the cursor last moved. */
+function catchUp(cursor: SyncErrorCursor, { syncFailures }: StoredFile): boolean {
+  const isBehind = cursor.syncFailuresSeen < syncFailures;
+  cursor.syncFailuresSeen = syncFailures;
+  return isBehind;
 }
 
 const diskFull = (method: string, name: string) =>

@@ -4,7 +4,8 @@
  * A sync that lies leaves these changes unsynced, but remembers that it claimed them. A sync that fails drops the
  * writes that it should have made durable: readers still see them, but no later sync writes them. Linux behaves like
  * this, because its page cache marks pages as clean that it failed to write (Rebello et al., *Can Applications Recover
- * from fsync Failures?*, USENIX ATC 2020, §3). Truncations are metadata and stay for the next sync.
+ * from fsync Failures?*, USENIX ATC 2020, §3). Truncations are metadata and stay for the next sync. For an ordinary
+ * program, a later write to such a page makes all of it dirty again.
  */
 import { invariant } from '../../kernel/invariant.ts';
 import { type ContentChange, FileContent } from './file-content.ts';
@@ -33,6 +34,10 @@ export class StoredFile {
   version = 0;
   /** The time of its last change, if an ordinary program has made one. */
   modifiedMs: number | undefined;
+  /** Whether it is written back in whole pages, like the files of ordinary programs. */
+  hasPageCache = false;
+  /** How many syncs have dropped writes. Each open file compares this with the count that it has seen, like Linux's `errseq_t`. */
+  syncFailures = 0;
 
   /** The last change that a lying sync claimed. */
   #claimed: ContentChange | undefined;
@@ -40,6 +45,10 @@ export class StoredFile {
   #safe: WeakSet<ContentChange> | undefined;
   /** Whether readers see writes that a failed sync has dropped. */
   #hasDropped = false;
+  /** The numbers of the pages with dropped writes that have not been written to since. Empty without `hasPageCache`. */
+  #droppedPages: Set<number> | undefined;
+  /** For a change that was dropped from the middle of `unsynced`, the one before it. Syncs that were to end with it end there. */
+  #predecessors: WeakMap<ContentChange, ContentChange | undefined> | undefined;
   /** The range of the writes that the last sync made durable. */
   #lastStart = 0;
   #lastEnd = 0;
@@ -67,7 +76,12 @@ export class StoredFile {
     this.installedAs = undefined;
     this.version += 1;
     this.current.apply(change);
-    this.unsynced.push(change);
+    this.unsynced.push(this.#withDroppedPages(change));
+  }
+
+  /** Whether readers see dropped writes that no sync will make durable. Only known with `hasPageCache`. */
+  get hasDroppedPages(): boolean {
+    return (this.#droppedPages?.size ?? 0) > 0;
   }
 
   /** Whether a change in `unsynced` survives a power loss all the same. */
@@ -84,8 +98,9 @@ export class StoredFile {
     const covered = range && this.unsynced.filter((change) => touchesPages(change, range));
     return (outcome) => {
       if (covered !== undefined && outcome === 'honest') return this.#makeSafe(covered);
+      if (covered !== undefined && outcome === 'fails') return this.#dropSome(new Set(covered));
       // A sync that overlapped this one may have taken some or all of the changes.
-      const count = last === undefined ? 0 : this.unsynced.indexOf(last) + 1;
+      const count = this.#countUpTo(last);
       if (count === 0) return;
       if (outcome === 'lies') {
         if (this.#claimedCount() < count) this.#claimed = last;
@@ -119,6 +134,7 @@ export class StoredFile {
     invariant(claimedBytesLost >= 0, 'no more survives a power loss than was written');
     if (changesLost || this.#hasDropped) this.current = this.durable.copy();
     this.#hasDropped = false;
+    this.#droppedPages = undefined;
     invariant(this.current.length === this.durable.length, 'readers see what is durable after a power loss');
     return claimedBytesLost;
   }
@@ -149,6 +165,7 @@ export class StoredFile {
     this.version = copy.version;
     this.modifiedMs = copy.modifiedMs;
     this.#hasDropped = copy.#hasDropped;
+    this.#droppedPages = copy.#droppedPages && new Set(copy.#droppedPages);
     this.#safe = copy.#safe && new WeakSet(copy.unsynced.filter((change) => copy.isSafe(change)));
   }
 
@@ -179,9 +196,47 @@ export class StoredFile {
   }
 
   #drop(changes: readonly ContentChange[]): void {
-    const kept = changes.filter((change) => 'length' in change || this.isSafe(change));
-    this.unsynced.unshift(...kept);
-    if (kept.length < changes.length) this.#hasDropped = true;
+    this.unsynced.unshift(...changes.filter((change) => !this.#isDroppable(change)));
+    this.#noteDropped(changes.filter((change) => this.#isDroppable(change)));
+  }
+
+  /** Drops these changes as far as they are still unsynced, and keeps the others in their order. */
+  #dropSome(changes: ReadonlySet<ContentChange>): void {
+    const kept: ContentChange[] = [];
+    const dropped: ContentChange[] = [];
+    this.#predecessors ??= new WeakMap();
+    for (const change of this.unsynced) {
+      if (changes.has(change) && this.#isDroppable(change)) {
+        dropped.push(change);
+        this.#predecessors.set(change, kept.at(-1));
+      } else kept.push(change);
+    }
+    this.unsynced = kept;
+    this.#noteDropped(dropped);
+  }
+
+  #isDroppable(change: ContentChange): boolean {
+    return 'bytes' in change && !this.isSafe(change);
+  }
+
+  #noteDropped(writes: readonly ContentChange[]): void {
+    if (writes.length === 0) return;
+    this.#hasDropped = true;
+    this.syncFailures += 1;
+    if (!this.hasPageCache) return;
+    this.#droppedPages ??= new Set();
+    for (const page of writes.flatMap(pagesOf)) this.#droppedPages.add(page);
+  }
+
+  /** Widens a write that `current` already has to whole pages, if it touches one with dropped writes. */
+  #withDroppedPages(change: ContentChange): ContentChange {
+    const dropped = this.#droppedPages;
+    if (dropped === undefined) return change;
+    const pages = pagesOf(change);
+    if (!pages.some((page) => dropped.has(page))) return change;
+    for (const page of pages) dropped.delete(page);
+    const offset = pages[0]! * pageBytes;
+    return { offset, bytes: this.current.read(offset, pages.length * pageBytes) };
   }
 
   #truncated(length: number): void {
@@ -202,11 +257,26 @@ export class StoredFile {
   }
 
   #claimedCount(): number {
-    return this.#claimed === undefined ? 0 : this.unsynced.indexOf(this.#claimed) + 1;
+    return this.#countUpTo(this.#claimed);
+  }
+
+  /** How many of the unsynced changes are no later than this one. */
+  #countUpTo(change: ContentChange | undefined): number {
+    let last = change;
+    while (last !== undefined && this.#predecessors?.has(last)) last = this.#predecessors.get(last);
+    return last === undefined ? 0 : this.unsynced.indexOf(last) + 1;
   }
 }
 
 const sizeOf = (change: ContentChange): number => ('bytes' in change ? change.bytes.length : 0);
+
+/** The numbers of the pages that a write touches. */
+function pagesOf(change: ContentChange): number[] {
+  if ('length' in change || change.bytes.length === 0) return [];
+  const first = Math.floor(change.offset / pageBytes);
+  const end = Math.ceil((change.offset + change.bytes.length) / pageBytes);
+  return Array.from({ length: end - first }, (_, index) => first + index);
+}
 
 function touchesPages(change: ContentChange, { from, to }: ByteRange): boolean {
   if ('length' in change) return true;

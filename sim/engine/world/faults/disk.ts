@@ -50,7 +50,9 @@ export const disk: FaultInjector<'disk'> = {
     return {
       ...onEach(fault, targets, (machine) => {
         ends.get(machine)!();
-        if (fault.shape !== 'failed-sync' || machine.incarnation?.failedSync === undefined) return;
+        const trouble = machine.incarnation?.diskTrouble;
+        trouble?.reviewFaults();
+        if (fault.shape !== 'failed-sync' || trouble?.failedSync === undefined) return;
         machine.kill('keep');
         context.world.restart(machine);
       }),

@@ -79,8 +79,6 @@ export interface WorldContext extends HasActor {
 export interface MachineContext {
   hasHandlers: boolean;
   wasAsked: boolean;
-  /** Whether the machine reboots before its program starts again. */
-  needsReboot: boolean;
   readonly world: WorldContext;
   readonly index: number;
   readonly id: HostId;

@@ -214,11 +214,7 @@ class SimulatedHost<W extends Wire> implements Host<W>, Omit<ProcessHost, keyof 
   }
 
   reasonToGiveUp(withinMs: number): DiskError | undefined {
-    const { failedSync, shortWrite } = this.#incarnation;
-    return (
-      failedSync ??
-      (shortWrite && this.run.nowUs < shortWrite.atUs + 1000 * withinMs ? shortWrite.error : undefined)
-    );
+    return this.#incarnation.diskTrouble.reasonToGiveUp(withinMs);
   }
 
   setShutdown(policy: ShutdownPolicy): void {

@@ -1,12 +1,13 @@
 /** One life of a program, from boot to crash or stop. */
 
-import type { Clock, DiskError, HostId, Shape } from '../../../../protocols/host.ts';
+import type { Clock, HostId, Shape } from '../../../../protocols/host.ts';
 import type { Packet } from '../network/packet.ts';
 import type { ListeningPlace } from '../programs/process-host.ts';
 import type { Sockets } from '../sockets/api.ts';
 import type { Storage } from '../spec.ts';
 import type { MachineContext } from './context.ts';
 import { loggedFieldsOf } from './copy.ts';
+import { DiskTrouble } from './disk-trouble.ts';
 import { Reports } from './reports.ts';
 import type { ShutdownPolicy, Stopping } from './shutdown.ts';
 
@@ -32,10 +33,7 @@ export class Incarnation {
   readonly bootedUs: number;
   alive = true;
   hasListened = false;
-  /** The error of the first sync of an ordinary program that has failed. */
-  failedSync: DiskError | undefined = undefined;
-  /** The error behind the latest write of an ordinary program that a full disk has cut short. */
-  shortWrite: { readonly error: DiskError; readonly atUs: number } | undefined = undefined;
+  readonly diskTrouble: DiskTrouble;
   /** False for an ordinary process, which has a realm of its own. */
   mayUseGlobals = true;
   /** Undefined until the program uses them. */
@@ -76,6 +74,7 @@ export class Incarnation {
 
   constructor(machine: MachineContext, number: number) {
     this.machine = machine;
+    this.diskTrouble = new DiskTrouble(machine);
     this.number = number;
     // At the start of a run, all machines are switched on together, so their clocks share a zero even if programs boot a little later.
     this.bootedUs = number === 1 ? 0 : machine.clock.elapsedUs(machine.world.loop.nowUs);

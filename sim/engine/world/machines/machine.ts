@@ -80,7 +80,8 @@ export class Machine implements MachineContext {
   paused = false;
   /** While this is set, the machine does not boot. */
   staysDown = false;
-  needsReboot = false;
+  /** Whether the machine reboots before its program starts again. */
+  #needsReboot = false;
   /** How often the machine was booted, was killed, and ended because of a disk error. */
   boots = 0;
   kills = 0;
@@ -171,19 +172,16 @@ export class Machine implements MachineContext {
   boot(): void {
     if (this.incarnation !== undefined || this.staysDown) return;
     this.#cancelRestart();
-    const isReboot = this.needsReboot;
-    if (isReboot) {
-      this.needsReboot = false;
-      this.world.network.stackOf(this.index).losePower();
-      this.files.reboot();
-    }
+    if (this.#needsReboot) this.world.network.stackOf(this.index).losePower();
+    const reboot = this.#needsReboot ? this.files.reboot() : undefined;
+    this.#needsReboot = false;
     this.boots += 1;
     const incarnation = new Incarnation(this, this.boots);
     this.incarnation = incarnation;
     this.world.network.stackOf(this.index).boot();
     this.world.observers.trace('boot', this.index, () => ({
       incarnation: incarnation.number,
-      ...(isReboot && { isReboot }),
+      ...(reboot && { reboot }),
     }));
     this.world.actor = incarnation;
     startProgram(incarnation, this.#program);
@@ -202,8 +200,8 @@ export class Machine implements MachineContext {
     this.kills += 1;
     this.lastCrash = storage;
     if (wanted !== 'keep') this.world.network.stackOf(this.index).losePower();
-    if (storage !== 'keep') this.needsReboot = false;
     this.#end();
+    if (storage !== 'keep') this.#needsReboot = false;
     const writesLost: LostWrites[] = [];
     const lost = storage === 'keep' ? 0 : this.#losePower(storage, writesLost);
     this.world.observers.trace('kill', this.index, () => {
@@ -435,6 +433,9 @@ export class Machine implements MachineContext {
     // The incarnation must be dead before observers see its state. Then a view that sends a message has no effect, and
     // cannot cause this method to be called again.
     incarnation.alive = false;
+    // Other machines go on using a shared disk, so its cache stays.
+    if (incarnation.diskTrouble.failedSync !== undefined)
+      this.#needsReboot = this.world.disks.rebootsAfterFailedSync && !this.sharesDisk;
     this.world.observers.aboutToEnd(this.index);
     for (const task of incarnation.endTasks) task();
     incarnation.end();

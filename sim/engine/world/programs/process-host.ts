@@ -35,8 +35,8 @@ export interface ProcessHost extends Host<never> {
    */
   onUncaught(handler: (error: unknown, isRejection: boolean) => boolean): void;
   /**
-   * The trouble with its disk for which the program may end in any deliberate way, without printing why: a sync that has failed since it
-   * started, or a write that was cut short within the last `withinMs`. To report such an end, pass this to `uncaught`.
+   * The trouble with its disk for which the program may end in any deliberate way, without printing why: a failed sync, until shortly
+   * after its fault has ended, or a write that was cut short within the last `withinMs`. To report such an end, pass this to `uncaught`.
    */
   reasonToGiveUp(withinMs: number): DiskError | undefined;
   /** Gives an orderly stop a time limit of its own, and has it recorded. */

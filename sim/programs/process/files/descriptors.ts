@@ -1,6 +1,6 @@
 /** The open files of a process. A descriptor refers to an inode, so it follows renames, and survives the last name of its file. */
 
-import type { ImmediateDisk } from '../../../engine/world/disk/immediate-disk.ts';
+import type { ImmediateDisk, SyncErrorCursor } from '../../../engine/world/disk/immediate-disk.ts';
 import type { ByteRange, StoredFile } from '../../../engine/world/disk/stored-file.ts';
 import { fileConstants } from '../system/linux.ts';
 import { errno } from './errors.ts';
@@ -28,7 +28,7 @@ export type Devices = Readonly<Record<string, Device>>;
 
 const standardStreams = ['/dev/stdin', '/dev/stdout', '/dev/stderr'];
 
-interface OpenFile {
+interface OpenFile extends SyncErrorCursor {
   readonly inode: Inode;
   /** The path at which the file was last seen. Empty if the file has no name. */
   path: string;
@@ -37,8 +37,8 @@ interface OpenFile {
   readonly device?: Device;
 }
 
-/** The content of a device. Only its size is ever read. */
-const noContent = { current: { length: 0 } } as StoredFile;
+/** The content of a device. Only these numbers are ever read. */
+const noContent = { current: { length: 0 }, syncFailures: 0 } as StoredFile;
 
 /** The inode of a device. */
 export const deviceAt = (path: string): Inode =>
@@ -77,7 +77,7 @@ export class Descriptors {
     this.#tree.noteOpened(opened.inode);
     let fd = 0;
     while (this.#open.has(fd)) fd += 1;
-    this.#open.set(fd, { ...opened, flags, position: 0 });
+    this.#open.set(fd, { ...opened, flags, position: 0, syncFailuresSeen: opened.inode.file.syncFailures });
     return fd;
   }
 
@@ -167,7 +167,7 @@ export class Descriptors {
   beginSync(fd: number, range?: ByteRange): () => void {
     const open = this.entry(fd);
     if (open.device !== undefined) throw errno('EINVAL');
-    const end = this.#disk.beginSync(open.path === '' ? '' : storedName(open), range);
+    const end = this.#disk.beginSync(open.path === '' ? '' : storedName(open), range, open);
     return () => {
       end();
       if (open.path !== '') this.#caller.log({ syscall: 'fsync', path: open.path });

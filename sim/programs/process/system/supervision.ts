@@ -78,6 +78,8 @@ export const graceMsDefault = 30_000;
 export const givingUpMs = 1_000;
 /** How `strerror` describes such errors. */
 export const diskErrorText = /input\/output error|no space left on device/i;
+/** How JavaScript, Python and Go begin to describe a mistake in a program. Nobody gives up on purpose with one of these. */
+export const mistakeText = /^((Type|Reference|Range|Syntax|Name|Attribute)Error|panic: runtime error):/;
 
 /** What a program has printed this long before its last line does not say why it gave up. */
 const lastWordsUs = 10_000;
@@ -149,7 +151,7 @@ export class Supervision implements Ending {
   }
 
   exited(status: number, decision: Error, uncaught?: unknown): void {
-    if (this.#givesUpOnDisk()) return;
+    if (this.#givesUpOnDisk(uncaught)) return;
     const { restartMs } = this.#options;
     const { id, run, output, printedUs } = this.#host;
     const mayExit = restartMs !== undefined || this.#mayCrash || this.#isStopping || run.mayExit(id);
@@ -171,7 +173,7 @@ export class Supervision implements Ending {
   }
 
   crashed(status: number, error: unknown): void {
-    if (this.#givesUpOnDisk()) return;
+    if (this.#givesUpOnDisk(error)) return;
     const mayCrash = this.#mayCrash;
     this.#isCrash = true;
     this.#host.run.missingFeatures.crashed(this.#host.id, error);
@@ -190,8 +192,13 @@ export class Supervision implements Ending {
     this.#exit(status);
   }
 
-  /** Leaves it to the world to start the program again, if its disk has given it a reason to end. Returns whether it has. */
-  #givesUpOnDisk(): boolean {
+  /**
+   * Leaves it to the world to start the program again, if its disk has given it a reason to end. Returns whether it has.
+   * @param uncaught what the program has not caught, if anything
+   */
+  #givesUpOnDisk(uncaught: unknown): boolean {
+    const { name, message } = (uncaught ?? {}) as Partial<Error>;
+    if (name === 'fatal error' || mistakeText.test(`${name}: ${message}`)) return false;
     const { parent, takesEnd } = this.#options;
     const reason = this.#host.reasonToGiveUp(givingUpMs);
     if (reason === undefined || this.#isStopping || (parent ?? takesEnd) !== undefined) return false;

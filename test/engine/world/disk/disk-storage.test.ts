@@ -170,6 +170,20 @@ describe('a sync that fails (Rebello et al., ATC 2020, §3)', () => {
     expect(text(files, 'a')).toBe('new a');
   });
 
+  test.each([
+    [true, 'new ab'],
+    [false, 'old ab'],
+  ])('with hasPageCache: %s, a later write to the same page leaves "%s"', (hasPageCache, durable) => {
+    const files = synced(['a']);
+    files.file('a')!.hasPageCache = hasPageCache;
+    files.write('a', 0, bytes('new'));
+    files.beginSync('a')('fails');
+    files.write('a', 5, bytes('b'));
+    files.beginSync('a')();
+    files.losePower(loseAll);
+    expect(text(files, 'a')).toBe(durable);
+  });
+
   test('does not drop later writes or truncations', () => {
     const files = synced(['a']);
     files.truncate('a', 3);
@@ -299,6 +313,16 @@ describe('a sync of a range', () => {
     expect(pagesOf(files)).toEqual([0, 120, 0]);
   });
 
+  test('drops only its own pages if it fails, even during a sync of the whole file', () => {
+    const files = synced(['a']);
+    for (const page of [0, 1]) files.write('a', page * sector, block('x', 1));
+    const end = files.beginSync('a');
+    files.beginSync('a', { from: sector, to: 2 * sector })('fails');
+    end();
+    files.losePower(loseAll, 'lose-all');
+    expect([pagesOf(files), files.file('a')!.syncFailures]).toEqual([[120, 0, 0], 1]);
+  });
+
   test('takes nothing away from a sync of the whole file that overlaps it', () => {
     const files = synced(['a']);
     for (const page of [0, 1]) files.write('a', page * sector, block('x', 1));
@@ -314,7 +338,8 @@ test('a reboot loses the files in memory and the writes of a failed sync, but no
   const files = synced(['/run/', '/run/pid', 'dropped', 'unsynced']);
   files.memoryFolders = ['/run/'];
   for (const name of ['dropped', 'unsynced']) files.write(name, 0, bytes('new'));
+  files.file('dropped')!.hasPageCache = true;
   files.beginSync('dropped')('fails');
-  files.reboot();
+  expect(files.reboot()).toEqual({ dropped: ['dropped'], inMemory: ['/run/pid'] });
   expect(view(files)).toEqual({ '/run/': 'old /run/', dropped: 'old dropped', unsynced: 'new unsynced' });
 });
