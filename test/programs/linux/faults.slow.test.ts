@@ -204,6 +204,7 @@ def attempt(call, *args):
     try: call(*args); return "ok"
     except OSError as error: return errno.errorcode[error.errno]
 a, b = (os.open("/data/a", os.O_WRONLY | os.O_CREAT | os.O_DIRECT) for _ in "ab")
+time.sleep(0.5)
 page = memoryview(mmap.mmap(-1, 4096))
 print(*(attempt(os.pwrite, a, page[:size], at) for size, at in [(100, 0), (512, 100), (512, 512)]))
 print(*(attempt(os.fsync, fd) for fd in (a, b, b)))

@@ -76,8 +76,8 @@ export const disk = notation({
   kind: 'disk',
   about: 'disks that are slow, full or unreliable',
   text:
-    'The writes that a failed sync should have made durable remain readable, but are lost in a power failure even if later ' +
-    'syncs succeed, as on Linux. A program that does not catch a disk error exits, and restarts a second later. A nemesis ' +
+    'The writes that a failed sync should have made durable remain readable, but a power failure loses them unless ' +
+    'written again, as on Linux. A program that does not catch a disk error exits, and restarts a second later. A nemesis ' +
     'damages synced data only if its budget allows it, and `lie` requires `damage: any`.',
   examples: [
     '{ at: 2s, for: 3s, disk: { targets: leader, slow: 100ms } }',

@@ -109,7 +109,7 @@ export const nemesis = map({
   faults: faultList
     .prefault([...kindsDefault])
     .describe(
-      'The kinds of faults to choose from. The default respects `assumes`, and adds `failed-sync` for programs.',
+      'The kinds of faults to choose from. The default respects `assumes`. It and `disk` add `failed-sync` for programs.',
     ),
   every: distribution
     .prefault({ dist: 'exponential', mean: '2s' })
