@@ -31,21 +31,17 @@ const namesMax = 8;
 /** One line for each kind. */
 export function missingFeatureLines(outcomes: readonly Pick<Outcome, 'missingFeatures'>[]): string[] {
   const all = outcomes.flatMap(({ missingFeatures = [] }) => missingFeatures);
-  const kinds = new Set(all.map(({ kind }) => kind));
-  // What some runs lack is no gap of a sweep whose other runs have it.
-  const isMadeUpFor = (kind: string) => kind === 'thread-switches' && kinds.has('unlocked-memory');
+  const namesOf = (kind: string) => new Set(all.flatMap((each) => (each.kind === kind ? each.name : [])));
+  const paused = namesOf('unlocked-memory');
   return Object.entries(headings).flatMap(([kind, heading]) => {
-    const names = [
-      ...new Set(all.flatMap((missingFeature) => (missingFeature.kind === kind ? missingFeature.name : []))),
-    ].sort();
+    // A program counts as paused if any run has paused one of its threads.
+    const names = [...namesOf(kind)].filter((name) => kind !== 'thread-switches' || !paused.has(name)).sort();
     const more = names.length > namesMax ? ` and ${names.length - namesMax} more` : '';
-    return names.length === 0 || isMadeUpFor(kind)
-      ? []
-      : `${heading}: ${names.slice(0, namesMax).join(', ')}${more}`;
+    return names.length === 0 ? [] : `${heading}: ${names.slice(0, namesMax).join(', ')}${more}`;
   });
 }
 
-/** These only hide bugs. Every other kind changes what a program does, or has a cure, and so is always shown. */
+/** These only hide bugs. Every other kind changes what a program does, or is something that the user can fix, and so is always shown. */
 const blindSpots: readonly MissingFeature['kind'][] = [
   'power-loss',
   'thread-switches',

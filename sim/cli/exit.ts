@@ -20,11 +20,6 @@ export const exitCodes = {
 
 export type ExitCode = (typeof exitCodes)[keyof typeof exitCodes];
 
-/** Ends a command as inconclusive, before it has run anything. The message says why, in one line. */
-export class CannotTell extends Error {
-  override readonly name = 'CannotTell';
-}
-
 /** If several apply, the first one wins. */
 const precedence: readonly ExitCode[] = [70, 64, 130, 3, 1, 4, 2, 0];
 

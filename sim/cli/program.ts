@@ -1,13 +1,14 @@
 /** From argv to an exit code. yargs parses, validates, dispatches, and writes the help and the completions. */
 
 import yargs, { type Argv, type FallbackCompletionFunction } from 'yargs';
+import { CannotTell } from '../platform/cannot-tell.ts';
 import { version } from '../platform/installation.ts';
 import { badScenarios, UsageError } from '../platform/usage-error.ts';
 import { ModuleError } from '../sandbox/modules/module-error.ts';
 import { MissingPackageError } from '../sandbox/modules/optional-packages.ts';
 import { type Command, type CommandContext, type CommandTable, ParsedArgs } from './command.ts';
 import { commands } from './commands.ts';
-import { CannotTell, type ExitCode, exitCodes, exitCodesHelp, worst } from './exit.ts';
+import { type ExitCode, exitCodes, exitCodesHelp, worst } from './exit.ts';
 import { sayInternalError } from './internal-error.ts';
 import { explainRejection, type Reached } from './rejection.ts';
 import { showBuilds } from './terminal/building.ts';

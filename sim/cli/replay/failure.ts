@@ -2,6 +2,7 @@
 
 import { existsSync } from 'node:fs';
 import { notShrunkLines } from '../../../reports/index.ts';
+import { CannotTell } from '../../platform/cannot-tell.ts';
 import { pathsText } from '../../platform/files-read.ts';
 import { version } from '../../platform/installation.ts';
 import { shellArguments, shellWord } from '../../platform/shell.ts';
@@ -24,7 +25,6 @@ import { shrinkFailure } from '../../sweep/runner/shrink.ts';
 import { findFailingSeed } from '../../sweep/runner/sweep.ts';
 import type { JobRunner } from '../../sweep/runner/worker-pool.ts';
 import type { CommandContext } from '../command.ts';
-import { CannotTell } from '../exit.ts';
 import { oneScenario } from '../targets.ts';
 import { Announcements } from '../terminal/announcements.ts';
 import { type ShrinkCost, scenarioWords, shrinkingLine } from '../terminal/shrinking.ts';

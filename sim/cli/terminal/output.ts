@@ -11,7 +11,6 @@ import {
   withoutLineBreaks,
 } from '../../../reports/index.ts';
 import { version } from '../../platform/installation.ts';
-import { markAsOwnOutput } from '../../platform/own-output.ts';
 import { masked } from '../../programs/secrets/secrets.ts';
 import type { Loaded } from '../../sweep/load/load.ts';
 import { ScenarioNames } from '../../sweep/load/scenario-names.ts';
@@ -128,7 +127,7 @@ export class ResultPrinter {
     const errors: unknown[] = [];
     for (const { path, parts, reporter } of this.#files) {
       const text = reporter.lines ? printedLines(reporter.lines(report)) : `${parts.join('\n')}\n`;
-      await writeReport(path, text).catch((error) => errors.push(error));
+      await writeInto(path, text, 'the report').catch((error) => errors.push(error));
     }
     await this.writePage(page).catch((error) => errors.push(error));
     for (const error of errors.slice(0, -1)) this.#terminal.say(`error: ${(error as Error).message}`);
@@ -139,7 +138,7 @@ export class ResultPrinter {
   /** Writes the HTML page, if one was asked for. */
   async writePage(page: () => Promise<string>): Promise<void> {
     if (this.#page === undefined) return;
-    await writeReport(this.#page, await page());
+    await writeInto(this.#page, await page(), 'the report');
     this.#terminal.say(`page: ${this.#page}`);
   }
 
@@ -167,11 +166,6 @@ export class ResultPrinter {
       if (part !== '') parts.push(printable(part));
     }
   }
-}
-
-async function writeReport(path: string, text: string | Iterable<string>): Promise<void> {
-  await writeInto(path, text, 'the report');
-  markAsOwnOutput(path);
 }
 
 function* printedLines(lines: Iterable<string>): Iterable<string> {

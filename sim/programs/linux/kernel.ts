@@ -171,6 +171,7 @@ export class LinuxKernel implements KernelFacilities {
     if (kind === -SIGPROF && this.lockPauses?.giveWayToSpinning()) return this.#sleepForClock(thread);
     if (kind < 0) return this.#handleSignal(thread, trap);
     this.lockPauses?.countCall(thread);
+    thread.process.goMonitor?.countCall();
     const handler = this.#handlers[kind];
     const result = this.resultOf(() =>
       handler

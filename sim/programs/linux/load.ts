@@ -1,3 +1,5 @@
+/** Prepares a command of Linux executables to run on simulated machines. */
+
 import { readFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { relativePath } from '../../platform/paths.ts';

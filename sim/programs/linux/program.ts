@@ -74,11 +74,10 @@ class RunningCommand {
     this.#main = kernel.createProcess();
     kernel.onTermination = (process) => this.#ended(process);
     this.#supervise();
-    host.run.missingFeatures.note({
-      kind: host.run.hasLockPauses ? 'unlocked-memory' : 'thread-switches',
-      name: program.name,
-      host: host.id,
-    });
+    const about = { name: program.name, host: host.id };
+    host.run.missingFeatures.note({ kind: 'thread-switches', ...about });
+    if (kernel.lockPauses !== undefined)
+      kernel.lockPauses.onPause = () => host.run.missingFeatures.note({ kind: 'unlocked-memory', ...about });
     if (!kernel.zygote.processor.isSimulated)
       host.run.missingFeatures.note({ kind: 'processor', name: 'RDRAND', host: host.id });
     const env = Object.entries({ HOSTNAME: host.id, ...program.env, ...options.env }).map((pair) =>

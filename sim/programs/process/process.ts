@@ -9,7 +9,7 @@ import { type Survey, survey } from '../../sandbox/modules/survey.ts';
 import { offerExports } from './exporter.ts';
 import { createGlobals } from './globals.ts';
 import { addMocks, type ProgramMocks } from './mocks.ts';
-import { Project } from './project.ts';
+import { NodeProject, type Project } from './project.ts';
 import { relevantVariables } from './system/environment.ts';
 import type { ProcessOptions } from './system/supervision.ts';
 
@@ -65,7 +65,7 @@ export async function loadProgram(
   const entry = text === undefined ? await realFile(file) : file;
   const key = JSON.stringify([entry, from, place?.root, mocks.modules, mocks.commands]);
   const { project, replacements } = await getOrCreate(projects, key, async () => {
-    const created = new Project(entry, from, place?.root);
+    const created = new NodeProject(entry, from, place?.root);
     return { project: created, replacements: await addMocks(created, mocks, from) };
   });
   const { hash, modules, projectSources } = surveyLaunch({ ...launch, file: entry }, project, replacements);

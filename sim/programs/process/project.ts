@@ -32,9 +32,6 @@ export function nodeHostFile(): string {
   return ofNodeHost;
 }
 
-/** The versions of packages count as part of a program, instead of their files. */
-const isOfPackage = (path: string): boolean => path.includes('/node_modules');
-
 const hasManifest = (folder: string): boolean => existsSync(join(folder, 'package.json'));
 
 /**
@@ -122,22 +119,27 @@ export class Project {
 
   /** To be called when a program opens a file that `find` has supplied, or lists such a folder. */
   noteRead(path: string): void {
-    if (this.#noted.has(path) || isOfPackage(path)) return;
+    if (this.#noted.has(path) || this.isCoveredByHash(path)) return;
     this.#noted.add(path);
     const content = this.find(path);
     if (content === undefined) return;
     unguarded(() => {
-      const place = this.#placesOf(path)[0]!;
+      const place = this.#nearestPlaceOf(path);
       if (content instanceof Uint8Array) noteRead('contents', place, 'project', () => hashOfContent(content));
       // The root also lists the packages of the folders above it.
       else noteRead('listings', place, 'project', () => hashOfContent(read(place) ?? []));
     });
   }
 
-  /** The real files and folders that runs have looked at so far, without those of packages. */
+  /** Whether the hash of the program stands for a path, so that reading it need not be noted. */
+  protected isCoveredByHash(_path: string): boolean {
+    return false;
+  }
+
+  /** The real files and folders that runs have looked at so far, without those that the hash of the program covers. */
   filesUsed(): string[] {
     return [...this.#known.keys(), ...this.#files.keys()]
-      .filter((path) => !isOfPackage(path))
+      .filter((path) => !this.isCoveredByHash(path))
       .flatMap((path) => this.#placesOf(path));
   }
 
@@ -170,9 +172,14 @@ export class Project {
     return (nearest ? [nearest] : folders).map((folder) => join(folder, path));
   }
 
+  #nearestPlaceOf(path: string): string {
+    const places = this.#placesOf(path);
+    return places.find((place) => existsSync(place)) ?? places[0]!;
+  }
+
   #read(path: string): ProjectContent | undefined {
-    if (isOfPackage(path)) return this.#readNearest(path);
-    const place = this.#placesOf(path)[0]!;
+    if (this.isCoveredByHash(path)) return this.#readNearest(path);
+    const place = this.#nearestPlaceOf(path);
     const content = path !== '/' && isOwnOutput(place) ? undefined : this.#readNearest(path);
     const kind = content === undefined ? 'nothing' : Array.isArray(content) ? 'folder' : 'file';
     noteRead('lookups', place, 'project', () => kind);
@@ -190,6 +197,13 @@ export class Project {
     const lists = /^\/node_modules(\/@[^/]+)?\/?$/.test(path) ? found.filter(Array.isArray) : [nearest];
     const packages = path === '/' && this.find('/node_modules') !== undefined ? ['node_modules'] : [];
     return [...new Set([...lists.flat(), ...packages])].sort();
+  }
+}
+
+/** The hash of a Node program includes the versions of its packages, which stand for their files. */
+export class NodeProject extends Project {
+  protected override isCoveredByHash(path: string): boolean {
+    return path.includes('/node_modules');
   }
 }
 

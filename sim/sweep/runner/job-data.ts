@@ -27,6 +27,12 @@ export interface Shared {
   readonly executed?: Int32Array;
 }
 
+/** The measurements of a system, and the files that were read for them. Every result that builds on the former depends on the latter. */
+export interface Study {
+  readonly calibration: Calibration;
+  readonly filesRead: FilesRead | undefined;
+}
+
 export interface Job {
   readonly seed: string;
   /** The index of the planted bug that is active. */
@@ -49,7 +55,7 @@ export interface Job {
   /** Only perform the runs that measure the system before this seed, and report their `calibration`. */
   readonly studies?: true;
   /** What another worker has measured, so that this one need not. */
-  readonly calibration?: Calibration;
+  readonly study?: Study;
   /** Take a live run further. All jobs of one run must go to the same worker. */
   readonly live?: LiveJob;
   /** Shrink the failure of this seed. */

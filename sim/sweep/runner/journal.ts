@@ -13,13 +13,13 @@ import { SpillFile } from './spill-file.ts';
 import type { JobRunner } from './worker-pool.ts';
 
 /** What the runs of a worker have read, and the folder from which those paths start. */
-interface Reading {
+interface Inputs {
   readonly folder: string;
   readonly files: FilesRead;
 }
 
-/** Many results have the same reading, so only the first of them spells it out. */
-type Entry = readonly [key: string, result: JobResult, readingKey?: string | null, reading?: Reading | null];
+/** Many results have the same inputs, so only the first of them lists those. */
+type Entry = readonly [key: string, result: JobResult, inputsKey?: string | null, inputs?: Inputs | null];
 
 /**
  * A table of jobs and their results, one JSON line each. A job determines its result, and its key covers everything that it
@@ -29,7 +29,7 @@ export class Journal {
   readonly path: string;
   readonly #file: number;
   readonly #known: ReadonlyMap<string, JobResult>;
-  readonly #readingKeys = new Set<string>();
+  readonly #inputsKeys = new Set<string>();
   #isEmpty: boolean;
 
   private constructor(path: string, known: Map<string, JobResult>) {
@@ -72,11 +72,11 @@ export class Journal {
 
   #write(loaded: Loaded, job: Job, { filesRead, ...result }: JobResult): void {
     this.#isEmpty = false;
-    const reading = filesRead && { folder: loaded.module ?? '.', files: filesRead };
-    const readingKey = reading && digestOf(reading);
-    const isNew = readingKey !== undefined && !this.#readingKeys.has(readingKey);
-    if (isNew) this.#readingKeys.add(readingKey);
-    const entry: Entry = [keyOf(loaded, job), masked(result), readingKey, isNew ? reading : undefined];
+    const inputs = filesRead && { folder: loaded.module ?? '.', files: filesRead };
+    const inputsKey = inputs && digestOf(inputs);
+    const isNew = inputsKey !== undefined && !this.#inputsKeys.has(inputsKey);
+    if (isNew) this.#inputsKeys.add(inputsKey);
+    const entry: Entry = [keyOf(loaded, job), masked(result), inputsKey, isNew ? inputs : undefined];
     this.#append(`${JSON.stringify(entry)}\n`);
   }
 
@@ -98,17 +98,17 @@ export class Journal {
 async function resultsIn(path: string): Promise<Map<string, JobResult>> {
   const known = new Map<string, JobResult>();
   const spillFile = new SpillFile();
-  /** By the key of each reading that still holds. */
+  /** By the key of each set of inputs that has not changed. */
   const unchanged = new Map<string, FilesRead>();
   try {
     for await (const line of createInterface({ input: createReadStream(path) })) {
       const entry = entryOf(line);
       if (entry === undefined) continue;
-      const [key, result, readingKey, reading] = entry;
-      if (reading && changedFiles(reading.files, reading.folder).length === 0)
-        unchanged.set(readingKey!, reading.files);
-      const filesRead = unchanged.get(readingKey ?? '');
-      if (readingKey && filesRead === undefined) continue;
+      const [key, result, inputsKey, inputs] = entry;
+      if (inputs && changedFiles(inputs.files, inputs.folder).length === 0)
+        unchanged.set(inputsKey!, inputs.files);
+      const filesRead = unchanged.get(inputsKey ?? '');
+      if (inputsKey && filesRead === undefined) continue;
       known.set(key, { ...result, outcome: spillFile.add(result.outcome), ...(filesRead && { filesRead }) });
     }
   } catch (error) {

@@ -148,8 +148,8 @@ class JobRuns {
     this.#memory = (job.mutant === undefined && memories.get(program.catalogue)) || new RunMemory();
     if (job.mutant === undefined) memories.set(program.catalogue, this.#memory);
     const { calibrationCache } = this.#memory.caches;
-    if (job.calibration !== undefined && !calibrationCache.has(program.scenario))
-      calibrationCache.set(program.scenario, job.calibration);
+    if (job.study !== undefined && !calibrationCache.has(program.scenario))
+      calibrationCache.set(program.scenario, job.study.calibration);
   }
 
   /** Begins the job's seed, which measures the system first, and stops it at once. */

@@ -13,6 +13,7 @@ import { runsProcesses } from '../../engine/scenario/machines/spec.ts';
 import { methodOf } from '../../engine/search/method.ts';
 import { asShrunk } from '../../engine/search/shrink/shrunk.ts';
 import { hasTimings } from '../../engine/search/timings.ts';
+import { CannotTell } from '../../platform/cannot-tell.ts';
 import { version } from '../../platform/installation.ts';
 import { sha256 } from '../../platform/program-hash.ts';
 import {
@@ -108,6 +109,7 @@ export interface Reproduction {
  * Repeats a run. For a failure file it repeats the shrunk run, the original run and other timings of the shrunk one, because a change that
  * does not fix the bug can make any of them miss it.
  * @throws the reason of the signal, if that ends the first run
+ * @throws CannotTell the saved failure may need pauses at locks, which this computer cannot make
  */
 export async function reproduce(subject: NamedRun, options: ReproduceOptions): Promise<Reproduction> {
   const { loaded, failure } = subject;
@@ -180,6 +182,10 @@ async function searchFor(subject: NamedRun, options: ReproduceOptions): Promise<
     : undefined;
   const shortest = shrunk ?? original;
   if (shortest === undefined) throw options.signal.reason;
+  if (failure !== undefined && shortest.sighting !== 'same' && lacksDisassembler(shortest.outcome))
+    throw new CannotTell(
+      'cannot replay this failure here: it pauses threads at their locks, which needs objdump (install binutils)',
+    );
   const isMissed =
     shortest.sighting === 'none' || (failure !== undefined && isOtherFailure(shortest.sighting));
   // A command that looks inside a failure must not be led away to another one.
@@ -192,6 +198,10 @@ async function searchFor(subject: NamedRun, options: ReproduceOptions): Promise<
   const plan = seemsFixed && !methodOf(shortest.loaded).isMinimal ? options.search : undefined;
   return { shrunk, original, timings, ordinary: plan && (await searchScenario(subject, plan, options)) };
 }
+
+/** Whether a run was meant to pause threads at their locks, but could not find those. */
+const lacksDisassembler = ({ missingFeatures = [] }: Outcome): boolean =>
+  missingFeatures.some(({ kind }) => kind === 'disassembler');
 
 /** Why a run that does not fail proves nothing. */
 const whyInconclusive = (fate: FailureFate, { timings, ordinary }: Search): readonly SweepReason[] => {
@@ -307,7 +317,10 @@ function differences(
     [failure.shrunk, shrunk],
   ] as const;
   return pairs.flatMap(([before, now]): Nondeterminism[] =>
-    before === undefined || now === undefined || before.fingerprint === now.fingerprint
+    before === undefined ||
+    now === undefined ||
+    before.fingerprint === now.fingerprint ||
+    lacksDisassembler(now)
       ? []
       : [{ seed: now.seed, fingerprints: [before.fingerprint, now.fingerprint] }],
   );

@@ -1,8 +1,8 @@
 /** Lets one worker measure a cluster of programs for all of them. The result follows from the scenario and its programs alone. */
-import { type Calibration, needsCalibration } from '../../engine/run/settings/calibration.ts';
+import { needsCalibration } from '../../engine/run/settings/calibration.ts';
 import { isClusterOfPrograms } from '../../engine/scenario/cluster.ts';
 import type { Loaded } from '../load/load.ts';
-import type { Job, JobResult } from './job-data.ts';
+import type { Job, JobResult, Study } from './job-data.ts';
 
 /** What a study needs to know of a batch of jobs, and passes on to its own. */
 interface StudiedBatch {
@@ -23,7 +23,7 @@ const isOfSweep = (job: Job): boolean => Object.keys(job).every((key) => sweepKe
 export class SharedStudy {
   readonly #perform: Perform;
   /** Undefined if the study has had no result. Each worker then meets the same trouble, and reports it with its seed. */
-  readonly #known = new WeakMap<Loaded, Calibration | undefined>();
+  readonly #known = new WeakMap<Loaded, Study | undefined>();
 
   constructor(perform: Perform) {
     this.#perform = perform;
@@ -39,12 +39,13 @@ export class SharedStudy {
       await this.#perform(loaded, {
         jobs: [{ seed: jobs[0]!.seed, studies: true }],
         workers: 1,
-        onResult: (_, { calibration }) => this.#known.set(loaded, calibration),
+        onResult: (_, { calibration, filesRead }) =>
+          this.#known.set(loaded, calibration && { calibration, filesRead }),
         onActivity,
         signal,
         watchdogMs,
       });
-    const calibration = this.#known.get(loaded);
-    return calibration === undefined ? jobs : jobs.map((job) => ({ ...job, calibration }));
+    const study = this.#known.get(loaded);
+    return study === undefined ? jobs : jobs.map((job) => ({ ...job, study }));
   }
 }

@@ -44,4 +44,6 @@ test('a sweep only says that no run paused threads if none did', () => {
   }));
   expect(missingFeatureLines([plain!])).toEqual([expect.stringContaining('no run paused threads')]);
   expect(missingFeatureLines([plain!, paused!])).toEqual([expect.stringContaining('unprotected memory')]);
+  const other = { missingFeatures: [{ kind: 'thread-switches', name: 'proxy' }] } as const;
+  expect(missingFeatureLines([plain!, paused!, other])[0]).toMatch(/^no run paused threads.*: proxy$/);
 });

@@ -21,3 +21,15 @@ test.each([
   monitor.noteWoken(3);
   expect(monitor.sleep(asked, 0).untilNs).toBe(200e6);
 });
+
+test("a thousand system calls wake Go's monitor, although no thread blocks", () => {
+  const monitor = new GoMonitor(2, inRuntime);
+  const sleep = monitor.sleep(asked, 0);
+  const results: unknown[] = [];
+  sleep.on![0]!.listeners.add(() => void results.push(sleep.attempt!()));
+  for (let call = 1; call < 1000; call += 1) monitor.countCall();
+  expect(results).toEqual([]);
+  monitor.countCall();
+  expect(results).toEqual([0]);
+  expect(monitor.sleep(asked, 0).attempt!()).toBeUndefined();
+});

@@ -15,6 +15,11 @@ const scenarioOf = (name: string, run: string, more = '') =>
     `machines:\n  n: { run: ${run} }\nduration: 1s\nrecovery: 1s\natLeast: { operations: 0 }\nfaults: []\n${more}\n`,
   );
 
+function withoutObjdump(...args: string[]) {
+  chmodSync(join(folder, write('tools/objdump', '#!/bin/sh\nexit 127\n')), 0o755);
+  return start(args, { PATH: `${join(folder, 'tools')}:${process.env.PATH}` }).ended;
+}
+
 describe.skipIf(!canRunExecutables)(`pauses at locks (${withoutExecutables})`, () => {
   beforeAll(() => {
     execFileSync('cc', ['-O2', '-pthread', 'test/programs/linux/counter.c', '-o', join(folder, 'counter')]);
@@ -30,12 +35,42 @@ describe.skipIf(!canRunExecutables)(`pauses at locks (${withoutExecutables})`, (
     const { code, out, error } = await skerry('replay', file);
     expect([code, error]).toEqual([exitCodes.violation, '']);
     expect(out).toMatch(/a thread was paused for \d+ ms at a lock in add of counter/);
+    expect(await withoutObjdump('replay', file)).toMatchObject({
+      code: exitCodes.inconclusive,
+      error: expect.stringContaining('install binutils'),
+    });
   });
 
   test('can be switched off, and the pass then says what it has missed', async () => {
     const file = scenarioOf('unpaused', './counter', 'lockPauses: false');
     const { code, out } = await skerry('run', file, '--seeds', '6', '--reporter', 'verbose');
     expect([code, out]).toEqual([exitCodes.ok, expect.stringContaining('no run paused threads')]);
+  });
+
+  test('are only claimed by a pass if one has happened', async () => {
+    const passOf = async (name: string, run: string) =>
+      (
+        await skerry(
+          'run',
+          scenarioOf(name, run, 'lockPauses: true'),
+          '--seeds',
+          '8',
+          '--reporter',
+          'verbose',
+        )
+      ).out;
+    expect(await passOf('threadless', 'sleep 100')).toContain('no run paused threads');
+    expect(await passOf('threaded', './counter fixed')).toContain('only switched at system calls and locks');
+  });
+
+  test('cannot be asked for without executables', async () => {
+    write('main.js', '');
+    const files = [
+      scenarioOf('node', 'node main.js', 'lockPauses: true'),
+      write('protocol.yaml', 'protocol: raft\nlockPauses: true\n'),
+    ];
+    for (const file of files)
+      expect((await skerry('run', file)).error).toContain('lockPauses only applies to Linux executables');
   });
 
   test('let the correct program pass, on two processors', async () => {
@@ -52,9 +87,7 @@ describe.skipIf(!canRunExecutables)(`pauses at locks (${withoutExecutables})`, (
 
   test('need objdump, and a pass says so', async () => {
     const file = scenarioOf('blind', './counter', 'lockPauses: true');
-    chmodSync(join(folder, write('tools/objdump', '#!/bin/sh\nexit 127\n')), 0o755);
-    const PATH = `${join(folder, 'tools')}:${process.env.PATH}`;
-    const { code, out } = await start(['run', file, '--seeds', '2'], { PATH }).ended;
+    const { code, out } = await withoutObjdump('run', file, '--seeds', '2');
     expect([code, out]).toEqual([exitCodes.ok, expect.stringContaining('objdump is missing')]);
   });
 });

@@ -27,6 +27,7 @@ describe.skipIf(!canRunExecutables)(`the files of executables (${withoutExecutab
     const skerry = project('lister', 'echo .[a-z]* *; exit 1');
     await skerry('run --seed 1 --no-shrink --reporter json:result.json --reporter junit:result.xml');
     const replay = `replay ${savedIn('lister')} --no-shrink`;
+    await skerry(`${replay} --trace trace.ndjson`);
     expect(await skerry(replay)).toMatchObject({ code: exitCodes.violation, error: '' });
     write('lister/notes.txt', '');
     expect(await skerry(replay)).toMatchObject({
@@ -34,6 +35,22 @@ describe.skipIf(!canRunExecutables)(`the files of executables (${withoutExecutab
       error: expect.stringContaining(
         'the program has changed since the failure was recorded (the names in ./)',
       ),
+    });
+  });
+
+  test('include those in node_modules, also of a folder above the project', async () => {
+    const skerry = project(
+      'workspace/app',
+      'name=node_mod; ls "$name"ules; . ./"$name"ules/rules/main; exit 1',
+    );
+    write('workspace/node_modules/rules/main', ': one');
+    await skerry('run --seed 1 --no-shrink');
+    const replay = `replay ${savedIn('workspace/app')} --no-shrink`;
+    expect(await skerry(replay)).toMatchObject({ code: exitCodes.violation, error: '' });
+    write('workspace/node_modules/rules/main', 'echo two');
+    expect(await skerry(replay)).toMatchObject({
+      code: exitCodes.violation,
+      error: expect.stringContaining('was recorded (../node_modules/rules/main)'),
     });
   });
 

@@ -92,6 +92,30 @@ describe.skipIf(!canRunExecutables)(`a sweep of executables (${withoutExecutable
     });
   });
 
+  test("counts the files of the study among those of another worker's results", async () => {
+    const [loaded, pool] = [await load('exec sleep 1000', 'nemesis: {}'), temporaryPool()];
+    const contents = { 'only-studied': 'hash' };
+    const study = new SharedStudy((_, batch) =>
+      pool.run(loaded, {
+        ...batch,
+        onResult: (index, result) =>
+          batch.onResult(index, { ...result, filesRead: { contents, listings: {}, lookups: {} } }),
+      }),
+    );
+    const jobs = await study.jobsOf(loaded, {
+      jobs: [{ seed: '1' }, { seed: '2' }],
+      workers: 2,
+      onResult() {},
+    });
+    const read: unknown[] = [];
+    await pool.run(loaded, {
+      jobs: jobs.slice(1),
+      workers: 1,
+      onResult: (_, { filesRead }) => void read.push(filesRead),
+    });
+    expect(read).toMatchObject([{ contents }]);
+  });
+
   test('is studied once for all workers, with the same runs as for one', async () => {
     const [loaded, pool] = [await load('exec sleep 1000', 'nemesis: {}'), temporaryPool()];
     const performed: Job[] = [];
@@ -102,7 +126,7 @@ describe.skipIf(!canRunExecutables)(`a sweep of executables (${withoutExecutable
     const batch = { jobs: [{ seed: '1' }, { seed: '2' }], workers: 2, onResult() {} };
     await study.jobsOf(loaded, batch);
     expect(await study.jobsOf(loaded, batch)).toMatchObject(
-      Array(2).fill({ calibration: expect.anything() }),
+      Array(2).fill({ study: { calibration: expect.anything() } }),
     );
     expect(performed).toHaveLength(1);
     const fingerprintsWith = async (jobs: number) =>

@@ -17,7 +17,14 @@ import { isClusterOfPrograms } from '../cluster.ts';
 import { guaranteesOf, guarantorFor, ownWorkloadOf, workloadDefaults } from '../guarantees.ts';
 import { countsFor, hostsOf, serverCount } from '../hosts.ts';
 import { invariantIssues } from '../invariants.ts';
-import { entriesOf, type MachineSpec, runsProcesses, unnamed } from '../machines/spec.ts';
+import {
+  entriesOf,
+  isMaelstromNode,
+  type MachineSpec,
+  protocolsOf,
+  runsProcesses,
+  unnamed,
+} from '../machines/spec.ts';
 import { type System, systemOf } from '../machines/system.ts';
 import { isModulePath } from '../module-path.ts';
 import { operatorIssues } from '../operator.ts';
@@ -120,6 +127,7 @@ class Resolver {
       this.issues.push(...stageIssues(this.#sections, workload.info, checks, this.#catalogue));
     this.#checkRoles(system);
     this.#checkDate();
+    if (workload) this.#checkLockPauses(workload.spec);
     const { invariants = {}, machines, replicas } = this.#sections;
     if (replicas && machines) this.issues.push(...replicaIssues(replicas, machines));
     if (machines !== undefined || !('machines' in written))
@@ -532,6 +540,21 @@ class Resolver {
     if (date === undefined || machines === undefined || runsProcesses(machines)) return;
     const message = 'date only applies to programs and databases';
     this.#reject(['date'], { code: 'no-effect', message, hint: 'remove it' });
+  }
+
+  /** A saved run keeps the setting that it was found with, even if shrinking has removed its executables. */
+  #checkLockPauses({ settings }: WorkloadSpec): void {
+    const { lockPauses, machines, operator, regression, saved } = this.#sections;
+    const { hasExecutables, roles } = this.#catalogue;
+    if (!lockPauses || hasExecutables || machines === undefined || (regression ?? saved) !== undefined)
+      return;
+    // The catalogue does not say what these run, nor what the machines do until they are loaded.
+    const hasOtherPrograms =
+      (operator ?? settings?.run ?? settings?.setup) !== undefined ||
+      protocolsOf(machines).some(isMaelstromNode);
+    if (runsProcesses(machines) && (hasOtherPrograms || roles === undefined)) return;
+    const message = 'lockPauses only applies to Linux executables, and no machine runs one';
+    this.#reject(['lockPauses'], { code: 'no-effect', message, hint: 'remove it' });
   }
 
   #checkSeeds(): void {

@@ -22,7 +22,7 @@ export interface MissingFeature {
    * - `option`: the flag or option `name` of a system call was accepted, but has no effect
    * - `processor`: the instruction `name` of the real processor could not be hidden from executables
    * - `thread-switches`: the threads of the executable `name` only switch at system calls
-   * - `unlocked-memory`: they also switch at their locks, but nowhere else
+   * - `unlocked-memory`: one of them has also been paused at a lock, but none is anywhere else
    * - `disassembler`: the locks of the executable `name` could not be found, because `objdump` is missing
    * - `pre-emption`: the threads of the program `name` only switch where they synchronise
    * - `polling`: the loop in the function `name` never waits, and has been slowed down

@@ -1,3 +1,5 @@
+/** The breakpoints on the atomic instructions of one address space, at which its threads can be paused before they take a lock. */
+
 import { unlessItFails } from '../abi/errors.ts';
 import { MAP_SHARED, PROT_EXEC } from '../abi/flags.ts';
 import { ints, longs } from '../abi/structs.ts';

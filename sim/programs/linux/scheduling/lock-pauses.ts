@@ -33,6 +33,8 @@ class SpinLocks {
 }
 
 export class LockPauses {
+  /** Is called whenever a thread is paused. */
+  onPause: () => void = () => {};
   readonly #host: ProcessHost;
   readonly #clock: KernelClock;
   readonly #aimsAtAll: boolean;
@@ -88,6 +90,7 @@ export class LockPauses {
     }
     this.#nextNs = nowNs + (1 + restFactor) * ms * 1e6;
     this.#isPausing = true;
+    this.onPause();
     return {
       attempt: () => (this.#spinLocks.wereMet ? 0 : undefined),
       on: [this.#earlyEnd],
