@@ -9,7 +9,7 @@ import { withRunPath } from '../engine/scenario/machines/command.ts';
 import { withPaths } from '../engine/scenario/machines/section.ts';
 import { withModulePath } from '../engine/scenario/module-path.ts';
 import type { DataMap, Draft, SourceData } from '../engine/scenario/notation/source.ts';
-import { looksLikeRequest, requestIn } from '../http/requests/operator-task.ts';
+import { looksLikeRequest, requestIn } from './operator-task.ts';
 
 /** These keys describe the results of one particular scenario, and would be wrong for any other. */
 const notInherited = ['seeds', 'expect', 'regression', 'saved', 'premise'];
