@@ -373,6 +373,7 @@ const layers: readonly Layer[] = [
         'sim/engine/run',
         'sim/engine/search',
         'sim/engine/explain',
+        'sim/engine/world/fault-traits.ts',
         'scenarios',
         'protocols/clients.ts',
       ],

@@ -1,13 +1,8 @@
 /** A recorded run that can be looked at at any time. The cluster view is a function of this, and of a time. */
 
 import { countWhile, getOrCreate } from '../../../sim/check/collections.ts';
-import {
-  type FaultFacts,
-  isRequest,
-  type Operation,
-  type TraceEvent,
-  type Violation,
-} from '../../../sim/engine/index.ts';
+import type { FaultFacts, Operation, TraceEvent, Violation } from '../../../sim/engine/index.ts';
+import { isRequest } from '../../../sim/engine/world/fault-traits.ts';
 import type { PageRun } from '../data.ts';
 import type { TimedAction } from './actions.ts';
 import { type Duty, dutiesIn } from './duties.ts';

@@ -12,9 +12,9 @@ import { deliver } from '../../http/client/exchange.ts';
 import { clientOn } from '../../http/client/on-machine.ts';
 import { excerptOf } from '../../http/messages.ts';
 import { typeOfBody } from '../../http/requests/fill.ts';
-import { looksLikeRequest, requestIn } from '../operator-task.ts';
 import { runCommand } from '../../programs/functions/client-program.ts';
 import { EntryError } from '../../sandbox/modules/module-error.ts';
+import { looksLikeRequest, requestIn } from '../operator-task.ts';
 import { joinModules, type WithMachines } from './machines.ts';
 import { loadCommand } from './programs.ts';
 
