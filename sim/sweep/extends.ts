@@ -9,7 +9,6 @@ import { withRunPath } from '../engine/scenario/machines/command.ts';
 import { withPaths } from '../engine/scenario/machines/section.ts';
 import { withModulePath } from '../engine/scenario/module-path.ts';
 import type { DataMap, Draft, SourceData } from '../engine/scenario/notation/source.ts';
-import { looksLikeRequest, requestIn } from './operator-task.ts';
 
 /** These keys describe the results of one particular scenario, and would be wrong for any other. */
 const notInherited = ['seeds', 'expect', 'regression', 'saved', 'premise'];
@@ -86,8 +85,9 @@ export function relocatePrograms(scenario: DataMap, relocate: (path: string) => 
   if (typeof protocol === 'string') scenario.protocol = withModulePath(protocol, relocate);
   for (const program of isMap(workload) ? [workload, workload.setup] : [])
     if (isMap(program) && typeof program.run === 'string') program.run = withRunPath(program.run, relocate);
+  // A task that begins with a word in capitals is a request.
   for (const [name, task] of Object.entries(isMap(operator) ? operator : {}))
-    if (typeof task === 'string' && requestIn(task) === undefined && !looksLikeRequest(task))
+    if (typeof task === 'string' && !/^[A-Z]+ /.test(task))
       (operator as DataMap)[name] = withRunPath(task, relocate);
   for (const [name, written] of Object.entries(isMap(invariants) ? invariants : {})) {
     const short = typeof written === 'string' && isFunctionPath(written) ? 'run' : 'sql';

@@ -9,7 +9,11 @@ describe('the examples of skerry list work in a scenario file', () => {
     (kind, example) => {
       const nemesis = `{ faults: [${kind}], every: { dist: exponential, mean: 2s } }`;
       const text = scenario('raft', { nodes: '3', spares: '2', faults: `[${example}]`, nemesis });
-      expect(parseScenario(text, { file: 'guide.yaml', catalogue })).toMatchObject({ ok: true });
+      // Only programs have chores, so Raft rejects them, but not for how they are written.
+      const lacksOperator = { message: 'the scenario does not say how to do that' };
+      expect(parseScenario(text, { file: 'guide.yaml', catalogue })).toMatchObject(
+        kind === 'chore' ? { problems: [lacksOperator, lacksOperator] } : { ok: true },
+      );
     },
   );
 });

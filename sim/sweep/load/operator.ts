@@ -14,8 +14,8 @@ import { excerptOf } from '../../http/messages.ts';
 import { typeOfBody } from '../../http/requests/fill.ts';
 import { runCommand } from '../../programs/functions/client-program.ts';
 import { EntryError } from '../../sandbox/modules/module-error.ts';
-import { looksLikeRequest, requestIn } from '../operator-task.ts';
 import { joinModules, type WithMachines } from './machines.ts';
+import { looksLikeRequest, requestIn } from './operator-task.ts';
 import { loadCommand } from './programs.ts';
 
 /** Resolves with what has gone wrong, if anything has. */

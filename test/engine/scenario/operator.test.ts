@@ -5,7 +5,7 @@ import { variantsOfTask } from '../../../sim/engine/scenario/machines/placeholde
 import { programSchema } from '../../../sim/engine/scenario/machines/program.ts';
 import { operator, operatorIssues } from '../../../sim/engine/scenario/operator.ts';
 import type { Fault } from '../../../sim/engine/world/spec.ts';
-import { requestIn } from '../../../sim/sweep/operator-task.ts';
+import { requestIn } from '../../../sim/sweep/load/operator-task.ts';
 
 test('a task names the server that it concerns, and the member that is asked', () => {
   const machines = { n: programSchema.parse({ run: './node.js', count: 2 }) };
