@@ -1,12 +1,31 @@
 /** Clients cancel and close, and members come and go. Each of these has a planted bug that the phase of single faults finds. */
+
 import { afterEach, describe, expect, test, vi } from 'vitest';
+import type { Outcome } from '../../../../sim/engine/index.ts';
 import { firstDifference, planOf } from '../../../../sim/engine/run/plan.ts';
 import { singleFaultSeed } from '../../../../sim/engine/search/seed.ts';
 import { fixture, onlyFaults, phaseOf, resultOf, sessions } from './phase.ts';
 
 afterEach(() => vi.restoreAllMocks());
 
+/** Plays the phase, and checks that the plan of each run is the same run. */
+async function playWithPlans(system: object) {
+  const { loaded, play, run } = await phaseOf(system, 'full');
+  const outcomes = await play();
+  for (const outcome of outcomes)
+    expect(
+      firstDifference(outcome, await run(outcome.seed, planOf(loaded.scenario, outcome))),
+    ).toBeUndefined();
+  return outcomes;
+}
+
 describe('clients', () => {
+  test('a client without a bug goes on after its calls have been cancelled', async () => {
+    onlyFaults('cancelled call');
+    const [{ verdict, faults }] = (await playWithPlans(sessions())) as [Outcome];
+    expect([verdict, faults.client! > 0]).toEqual(['passed', true]);
+  });
+
   test.each([
     ['cancelled call', 'leaves the answer to a cancelled call unread', { sequentialClients: true }],
     ['closed client', 'deletes the last write of a client that closes', { clientsStayUp: true }],
@@ -70,7 +89,7 @@ describe('members', () => {
 
   test('the Raft without a bug passes all of these, although a removed member exits with an error', async () => {
     onlyFaults(catchUp, 'removal', 'removal for good, while cut off');
-    const outcomes = await (await phaseOf({ ...raft('none', { EXITS: 1 }), operator: members })).play();
+    const outcomes = await playWithPlans({ ...raft('none', { EXITS: 1 }), operator: members });
     expect(outcomes.map(({ verdict }) => verdict)).toEqual(['passed', 'passed', 'passed']);
     expect(
       outcomes.flatMap(({ singleFaults }) => [...singleFaults!.missed, ...singleFaults!.skipped]),

@@ -42,7 +42,15 @@ test('every fault of the table is tried, and the plan of each run repeats it', a
     tried.push(...triedIn(outcomes));
   }
   // Synchronous file calls take no time, so the next test tries that fault.
-  expect(faultsIn([...tried, 'stalled disk'])).toEqual(new Set(singleFaultTable.map(({ name }) => name)));
+  const elsewhere = ['stalled disk'];
+  // These need other systems, which `lives.slow.test.ts` has.
+  elsewhere.push(
+    'cancelled call',
+    'removal',
+    'removal for good, while cut off',
+    'loss for good, after a catch-up from far behind',
+  );
+  expect(faultsIn([...tried, ...elsewhere])).toEqual(new Set(singleFaultTable.map(({ name }) => name)));
 });
 
 test('a disk stalls at a sync', async () => {
