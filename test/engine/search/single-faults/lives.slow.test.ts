@@ -28,6 +28,7 @@ describe('clients', () => {
 
   test.each([
     ['cancelled call', 'leaves the answer to a cancelled call unread', { sequentialClients: true }],
+    ['closed client', 'names a new session after its machine', { clientsStayUp: true }],
     ['closed client', 'deletes the last write of a client that closes', { clientsStayUp: true }],
   ])('a %s shows a store that %s, unless the scenario rules it out', async (fault, bug, assumes) => {
     onlyFaults(fault, 'long wait');

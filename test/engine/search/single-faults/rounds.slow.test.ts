@@ -56,15 +56,17 @@ test.each(ofStores)('without the %s, no %s shows a store that %s', async (name, 
 });
 
 const ofClients = [
-  ['calls of the same client', 'closed client', 'names a new session after its machine'],
-  ['fresh client during the fault', 'isolation', 'starts out empty if no server answers'],
+  ['calls of the same client', 'cancelled call', 'takes a write right after a cancelled call for its retry'],
+  ['fresh client during the fault', 'isolation', 'starts out empty if the backup does not answer'],
 ] as const;
 
 test.each(ofClients)('without the %s, no %s shows a client that %s', async (name, fault, bug) => {
+  const { machines, ...rest } = sessions(bug);
+  const system = { machines: { ...machines, backup: machines.store }, ...rest };
   onlyFaults(fault);
-  expect(await resultOf(sessions(bug))).toBe('linearizable');
+  expect(await resultOf(system)).toBe('linearizable');
   leaveOut(name);
-  expect(await resultOf(sessions(bug))).toBe('passed');
+  expect(await resultOf(system)).toBe('passed');
 });
 
 const locks = (BUG = 'none') => ({
