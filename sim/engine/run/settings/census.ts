@@ -11,7 +11,7 @@ import type { HostId } from '../../../../protocols/host.ts';
  * - `many writes`: as many writes in a row as it takes for a file to grow by a sector.
  * - `contended write`: a request for a lock that another client holds.
  */
-export type ClientActivity = 'rest' | 'write' | 'read' | 'cold read' | 'many writes' | 'contended write';
+type ClientActivity = 'rest' | 'write' | 'read' | 'cold read' | 'many writes' | 'contended write';
 
 /** What the operator is doing when a step occurs, such as `operator: remove the leader`. Clients are at rest then. */
 type OperatorActivity = `operator: ${string}`;

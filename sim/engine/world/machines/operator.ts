@@ -9,7 +9,7 @@ import type { Machine } from './machine.ts';
 import { type OperatorView, operatorView } from './operator-view.ts';
 
 /** One attempt at an order. */
-export interface TaskAttempt {
+interface TaskAttempt {
   /** `add`, `remove`, or the name of a chore. */
   readonly task: string;
   readonly server: HostId;
