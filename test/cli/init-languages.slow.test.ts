@@ -5,8 +5,8 @@ import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { parse } from 'yaml';
 import { exitCodes } from '../../sim/cli/exit.ts';
-import { pythonClient } from '../../sim/init/cluster/python-client-text.ts';
-import { rustClient } from '../../sim/init/cluster/rust-client-text.ts';
+import { pythonClient } from '../../sim/init/clients/python.ts';
+import { rustClient } from '../../sim/init/clients/rust.ts';
 import { inProject } from '../init/projects.ts';
 import { workplace } from './skerry.ts';
 

@@ -9,8 +9,9 @@ import { listed } from '../../../reports/words/faults.ts';
 import { unsupportedText } from '../../../reports/words/unsupported.ts';
 import { distinctBy } from '../../check/collections.ts';
 import { titleOf } from '../../http/requests/routes.ts';
-import type { ClientProgram, ClientWriter } from '../../init/cluster/client-program.ts';
-import { addressesIn, clientText, libraryClientText } from '../../init/cluster/client-text.ts';
+import type { ClientProgram } from '../../init/clients/client-program.ts';
+import { clientFor } from '../../init/clients/clients.ts';
+import { addressesIn } from '../../init/cluster/addresses.ts';
 import {
   absentPackageIn,
   ClusterSearch,
@@ -26,7 +27,6 @@ import {
   waitsFor,
 } from '../../init/cluster/cluster.ts';
 import type { ClusterTrial } from '../../init/cluster/cluster-job.ts';
-import { goClient } from '../../init/cluster/go-client-text.ts';
 import { type Library, libraryOfProject } from '../../init/cluster/library.ts';
 import { cannotBeApplication, runsOnLinux } from '../../init/cluster/linux-program.ts';
 import {
@@ -40,7 +40,6 @@ import {
 } from '../../init/cluster/nodes.ts';
 import { type Language, languageOf, ProjectPrograms, sourceFiles } from '../../init/cluster/programs.ts';
 import { ownSource } from '../../init/cluster/project-files.ts';
-import { pythonClient } from '../../init/cluster/python-client-text.ts';
 import {
   codeIn,
   describesCluster,
@@ -48,7 +47,6 @@ import {
   headlineOfProject,
   readmeText,
 } from '../../init/cluster/readme.ts';
-import { rustClient } from '../../init/cluster/rust-client-text.ts';
 import * as text from '../../init/cluster/scenario-text.ts';
 import { words } from '../../init/cluster/words.ts';
 import { omittedLines } from '../../init/reading/omitted.ts';
@@ -155,12 +153,6 @@ function sourceOf(program: NodeCommand): string {
   return program.entry === undefined || runsOnLinux(program) ? '' : codeOf(program).source;
 }
 
-const clientWriters: Readonly<Record<Language, ClientWriter>> = {
-  go: (request) => (isFile('go.mod') ? goClient(request) : undefined),
-  rust: rustClient,
-  python: pythonClient,
-};
-
 class ClusterInit {
   readonly #place: ClusterPlace;
   readonly #context: CommandContext;
@@ -232,9 +224,15 @@ class ClusterInit {
 
   #withLibrary(library: Library): ExitCode {
     const { subject, type, isGo, addresses } = library;
-    const client = isGo
-      ? goClient({ type, addresses, scenario: this.#stem, commands: [] })
-      : this.#clientFile(libraryClientText(type, library.specifier, addresses));
+    const client = clientFor(isGo ? 'go' : 'javascript', {
+      type,
+      addresses,
+      scenario: this.#stem,
+      commands: [],
+      speaksHttp: false,
+      source: '',
+      library: library.specifier,
+    });
     this.#writeClient(client);
     this.#write(this.#place.file, [schemaLine('.'), ...text.libraryLines(library, client.run)]);
     this.#caution(`this is a library of ${subject}, so its clients need a few lines of code`);
@@ -451,8 +449,11 @@ class ClusterInit {
     if (guessed.length > 0)
       this.#caution(`nothing shows which ports are for clients, so check ${listed(guessed)} in the client`);
     const request = { type, addresses: addressesIn(trial), scenario: this.#stem, commands: trial.runs };
-    const client =
-      (trial.language && clientWriters[trial.language](request)) ?? this.#clientFile(clientText(type, trial));
+    const client = clientFor(trial.language ?? 'javascript', {
+      ...request,
+      speaksHttp: servesClientsOverHttp(trial),
+      source: trial.source,
+    });
     this.#writeClient(client);
     writeWith(text.clientWorkloadLines(type, client.run), text.guaranteeLines(type, durability));
     this.#caution(

@@ -14,8 +14,8 @@ import { describesCluster } from './readme.ts';
 import { unquoted } from './shell-script.ts';
 import { words } from './words.ts';
 
-/** The languages, other than JavaScript, in which `skerry init` writes clients. */
-export type Language = 'go' | 'rust' | 'python';
+/** The languages in which `skerry init` writes clients. */
+export type Language = 'javascript' | 'go' | 'rust' | 'python' | 'java' | 'cpp';
 
 /** How each shows in the commands of machines, or in the names of their files. */
 const signs: Readonly<Record<Language, RegExp>> = {

@@ -17,7 +17,7 @@ export const clusterHeading = '# A cluster, as skerry init has found it';
 export const blankMark = 'TODO';
 
 /** The workloads for which `skerry init` writes a client. */
-export type ClientType = 'kv' | 'mutex';
+export type ClientType = 'kv' | 'mutex' | 'transfer' | 'txn' | 'book';
 
 /** What the scenario of a library needs to know. */
 export interface LibrarySubject {

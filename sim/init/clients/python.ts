@@ -1,5 +1,8 @@
 /** The client that `skerry init` writes for a Python project: one file, which only needs the standard library. */
 import { shellWord } from '../../platform/shell.ts';
+import type { ServerAddress } from '../cluster/addresses.ts';
+import { pythonFor } from '../cluster/python-programs.ts';
+import { blankMark, type ClientType } from '../cluster/scenario-text.ts';
 import {
   type ClientWriter,
   clientHeading,
@@ -7,9 +10,6 @@ import {
   lossComment,
   serversComment,
 } from './client-program.ts';
-import type { ServerAddress } from './client-text.ts';
-import { pythonFor } from './python-programs.ts';
-import { blankMark, type ClientType } from './scenario-text.ts';
 
 const calls: Readonly<Record<ClientType, string>> = {
   kv: `def put(address, key, value):

@@ -1,53 +1,10 @@
 /** The text of the client file that `skerry init` writes for a cluster without a put and a get over HTTP. Its blanks are marked with `TODO`. */
 
-import { distinctBy } from '../../check/collections.ts';
 import { filesNamed, foldersBelow, textIn } from '../../programs/commands/files.ts';
-import { servesClientsOverHttp } from './cluster.ts';
-import type { ClusterTrial } from './cluster-job.ts';
-import { blankMark, type ClientType } from './scenario-text.ts';
-import { isForClients, words } from './words.ts';
-
-/** Where a client reaches a server. */
-export interface ServerAddress {
-  readonly server: string;
-  /** As `host:port`. */
-  readonly address: string;
-  /** What the user should know about it. */
-  readonly note?: string;
-  /** Set if nothing has shown that this port is for clients, rather than another one. */
-  readonly isGuess?: true;
-}
-
-/**
- * The address of each node that listens. Of several ports, clients probably use the one that peers use least. Nobody may ever have connected
- * to the leader, so the matching ports of the other nodes count, too: those with the same number, or else those opened in the same order.
- */
-export function addressesIn({
-  programs,
-  peerPorts,
-}: Pick<ClusterTrial, 'programs' | 'peerPorts'>): ServerAddress[] {
-  const nodes = programs.map(({ host, listened }) => ({
-    host,
-    ports: distinctBy(listened, ({ port }) => port),
-  }));
-  return nodes.flatMap(({ host, ports }) => {
-    const ranked = ports.map((candidate, at) => {
-      const used = nodes.filter((node) => {
-        const inOrder = node.ports.length === ports.length ? node.ports[at] : undefined;
-        const match = node.ports.find(({ port }) => port === candidate.port) ?? inOrder;
-        return peerPorts.includes(`${node.host}:${match?.port}`);
-      });
-      // The node's own port decides a tie.
-      return { ...candidate, use: 2 * used.length + Number(used.some((node) => node.host === host)) };
-    });
-    const [first, ...others] = ranked.sort((left, right) => left.use - right.use);
-    if (first === undefined) return [];
-    const address = `${/^(127\.|::1$)/.test(first.address ?? '') ? 'localhost' : host}:${first.port}`;
-    const isGuess = others[0]?.use === first.use;
-    const note = `${isGuess ? `${blankMark}: check the port; ` : ''}it also listens on ${others.map(({ port }) => port).join(', ')}`;
-    return { server: host, address, ...(others.length > 0 && { note }), ...(isGuess && { isGuess }) };
-  });
-}
+import type { ServerAddress } from '../cluster/addresses.ts';
+import { blankMark, type ClientType } from '../cluster/scenario-text.ts';
+import { isForClients, words } from '../cluster/words.ts';
+import type { ClientProgram, ClientRequest } from './client-program.ts';
 
 /** The lines with which a client sends one message to `node`, and an example of their use. */
 interface Transport {
@@ -143,9 +100,8 @@ const functions = {
   ],
 } as const;
 
-function transportOf(trial: ClusterTrial): Transport {
-  const { source } = trial;
-  if (servesClientsOverHttp(trial)) return http;
+function transportOf({ source, speaksHttp }: ClientRequest): Transport {
+  if (speaksHttp) return http;
   return (words.grpc.test(source) && grpc()) || (words.webSocket.test(source) ? webSocket : tcp);
 }
 
@@ -170,12 +126,13 @@ const blankLines = (type: ClientType): string[] =>
     '}',
   ]);
 
-export function clientText(type: ClientType, trial: ClusterTrial): string {
-  const { lines, example } = transportOf(trial);
+function clientText(request: ClientRequest): string {
+  const { type, addresses } = request;
+  const { lines, example } = transportOf(request);
   const body = lines.indexOf('');
   return [
     ...headLines(lines.slice(0, body)),
-    ...addressLines(addressesIn(trial)),
+    ...addressLines(addresses),
     'let node = Object.values(addresses)[0];',
     '// skerry chooses the server before each call.',
     'export function useServer(name) {',
@@ -190,11 +147,7 @@ export function clientText(type: ClientType, trial: ClusterTrial): string {
 }
 
 /** @param addresses those of the databases that the library talks to */
-export const libraryClientText = (
-  type: ClientType,
-  name: string,
-  addresses: readonly ServerAddress[],
-): string =>
+const libraryClientText = (type: ClientType, name: string, addresses: readonly ServerAddress[]): string =>
   [
     ...headLines([`import * as library from '${name}';`]),
     ...(addresses.length > 0 ? [...addressLines(addresses), ''] : []),
@@ -205,3 +158,10 @@ export const libraryClientText = (
       : []),
     ...blankLines(type),
   ].join('\n');
+
+export function javaScriptClient(request: ClientRequest): ClientProgram {
+  const { type, library, addresses, scenario } = request;
+  const file = `${scenario}.client.mjs`;
+  const text = library === undefined ? clientText(request) : libraryClientText(type, library, addresses);
+  return { run: `./${file}`, files: { [file]: text } };
+}

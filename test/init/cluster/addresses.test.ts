@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { addressesIn } from '../../../sim/init/cluster/client-text.ts';
+import { addressesIn } from '../../../sim/init/cluster/addresses.ts';
 
 const addressesOf = (ports: Readonly<Record<string, number[]>>, peerPorts: string[]) => {
   const programs = Object.entries(ports).map(([host, all]) => ({

@@ -1,4 +1,7 @@
 /** The client in Go that `skerry init` writes for a Go project. Only the calls are left to fill in, and they are marked with `TODO`. */
+
+import type { ServerAddress } from '../cluster/addresses.ts';
+import { blankMark, type ClientType } from '../cluster/scenario-text.ts';
 import {
   type ClientProgram,
   type ClientRequest,
@@ -7,8 +10,6 @@ import {
   lossComment,
   serversComment,
 } from './client-program.ts';
-import type { ServerAddress } from './client-text.ts';
-import { blankMark, type ClientType } from './scenario-text.ts';
 
 const calls: Readonly<Record<ClientType, string>> = {
   kv: `func put(address, key, value string) error {

@@ -1,6 +1,9 @@
 /** The client that `skerry init` writes for a Cargo project. As an example of a package, it can use that package, and needs no further crates. */
 import { joinPath } from '../../platform/paths.ts';
-import { CargoPrograms, cargoRun, optionsFor } from './cargo-programs.ts';
+import type { ServerAddress } from '../cluster/addresses.ts';
+import { CargoPrograms, cargoRun, optionsFor } from '../cluster/cargo-programs.ts';
+import { blankMark, type ClientType } from '../cluster/scenario-text.ts';
+import { commandsOf, unquoted } from '../cluster/shell-script.ts';
 import {
   type ClientWriter,
   clientHeading,
@@ -8,9 +11,6 @@ import {
   lossComment,
   serversComment,
 } from './client-program.ts';
-import type { ServerAddress } from './client-text.ts';
-import { blankMark, type ClientType } from './scenario-text.ts';
-import { commandsOf, unquoted } from './shell-script.ts';
 
 const calls: Readonly<Record<ClientType, string>> = {
   kv: `fn put(address: &str, key: &str, value: &str) -> Result<(), Error> {

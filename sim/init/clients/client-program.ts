@@ -1,6 +1,6 @@
 /** A client that `skerry init` writes in the language of the project. It speaks the lines of `docs/reference/clients.md`. */
-import type { ServerAddress } from './client-text.ts';
-import type { ClientType } from './scenario-text.ts';
+import type { ServerAddress } from '../cluster/addresses.ts';
+import type { ClientType } from '../cluster/scenario-text.ts';
 
 export interface ClientRequest {
   readonly type: ClientType;
@@ -9,6 +9,12 @@ export interface ClientRequest {
   readonly scenario: string;
   /** The `run` of each node. */
   readonly commands: readonly string[];
+  /** Whether the nodes seem to serve clients over HTTP. */
+  readonly speaksHttp: boolean;
+  /** The code of the nodes, which may show how clients call them. */
+  readonly source: string;
+  /** If the project is a library in JavaScript: how a file at its root imports it. */
+  readonly library?: string;
 }
 
 export interface ClientProgram {
