@@ -56,5 +56,10 @@ export const web: LoadablePlugin & CommandPlugin & GuidePlugin = {
       'For a service, it reads package.json, the code, the Compose file, .env.example and migrations, but copies no secrets from .env. ' +
       'It then runs the service in a simulation, signs in, and finds out what each route can do. The requests go into a file of their own, which the scenario extends.',
   },
+  fallbackModel: {
+    model: 'self',
+    does: 'compares requests that overlap or meet a fault with the same requests one at a time',
+    misses: 'a result that is wrong even then, or any state that none of the requests reads',
+  },
   init: async (request, context) => (await import('./init/command.ts')).init(request, context),
 };

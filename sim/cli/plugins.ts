@@ -1,5 +1,6 @@
 /** What plug-ins add to the command line. */
 
+import type { FallbackModel } from '../init/cluster/scenario-text.ts';
 import * as registered from '../plugins.ts';
 import type { Loaded } from '../sweep/load/load.ts';
 import type { CommandContext, CommandTable, OptionSpec, ParsedArgs } from './command.ts';
@@ -16,6 +17,8 @@ export interface CommandPlugin {
     readonly examples: readonly (readonly [command: string, about: string])[];
     readonly details: string;
   };
+  /** What `skerry init` offers for a cluster that fits none of the workloads. */
+  readonly fallbackModel: FallbackModel;
   /** Writes a scenario for a project that is no cluster. Resolves with undefined if it finds nothing that it knows. */
   init(request: InitRequest, context: CommandContext): Promise<ExitCode | undefined>;
 }

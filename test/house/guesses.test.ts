@@ -36,6 +36,7 @@ const exemptDeclarations = [
     'variablesRead',
     'ofTools',
     'isStartCommand',
+    'ofInstallation',
     'confidential',
     'builtImage',
     'defaultsIn',

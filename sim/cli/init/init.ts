@@ -1,6 +1,6 @@
 /** `skerry init`: writes a scenario for an existing cluster or application, or the files to start a new protocol with. */
 
-import { existsSync } from 'node:fs';
+import { existsSync, readdirSync } from 'node:fs';
 import { mkdir, stat, writeFile } from 'node:fs/promises';
 import { basename, dirname } from 'node:path';
 import { listed } from '../../check/names/nearest.ts';
@@ -13,7 +13,7 @@ import {
   starterContracts,
 } from '../../init/protocol/contract-starter.ts';
 import { plainTest, starterProtocol, starterScenario, starterTest } from '../../init/protocol/starter.ts';
-import { isFile, schemaLine } from '../../init/reading/scripts.ts';
+import { isFile, readManifest, schemaLine } from '../../init/reading/scripts.ts';
 import { joinPath } from '../../platform/paths.ts';
 import { shellWord } from '../../platform/shell.ts';
 import { UsageError, unwritable } from '../../platform/usage-error.ts';
@@ -23,7 +23,8 @@ import type { Command, CommandContext, ParsedArgs } from '../command.ts';
 import { type ExitCode, exitCodes } from '../exit.ts';
 import { commandPlugins, type InitRequest } from '../plugins.ts';
 import type { Terminal } from '../terminal/terminal.ts';
-import type { ClusterPlace } from './cluster.ts';
+import type { Evidence } from './cluster.ts';
+import type { ClusterPlace } from './cluster-setup.ts';
 
 const nameDefault = 'my-protocol';
 
@@ -45,16 +46,16 @@ export const init: Command = {
   examples: [
     [
       'skerry init',
-      `${defaultScenario} for the project's cluster or application; without one, a new protocol`,
+      `${defaultScenario} for the project's cluster or application; in an empty folder, a new protocol`,
     ],
     ...commandPlugins.flatMap(({ initHelp }) => initHelp.examples),
     ['skerry init scripts/cluster.sh', `${defaultScenario} for the nodes that this script starts`],
     ['skerry init stores/ledger', 'a new protocol: ledger.yaml, ledger.ts and ledger.test.ts in stores'],
     ['skerry init checkout --from saga', 'a small saga that fulfils its contract, with a line to break'],
   ],
-  details: `For a cluster, it takes the nodes from a Compose file, scripts, a launcher or the README, starts them in a simulation, and finds a put and a get. \
+  details: `For a cluster, it asks how the nodes start, how clients use them and what they promise, and tries each answer in a simulation. Without a terminal, it writes its guesses into the scenario, and marks them. \
 ${commandPlugins.map(({ initHelp }) => `${initHelp.details} `).join('')}\
-Run it again whenever the application changes: it never changes machines that you have written or that have worked.`,
+Run it again after a change: it tries what the scenario says, and only fills in what is missing.`,
   run: initCommand,
 };
 
@@ -65,52 +66,52 @@ async function initCommand(given: ParsedArgs, context: CommandContext): Promise<
   const contract = given.text('from');
   if (contract !== undefined)
     return initProtocol(path ?? `my-${contract}`, terminal, knownContract(contract));
+  if (path === undefined && isEmptyProject()) return initProtocol(nameDefault, terminal);
   const budgetMs = milliseconds('budget', given.text('budget'));
-  const command = path !== undefined && isStartCommand(path) ? path : undefined;
-  const asCluster = async (place: ClusterPlace) =>
-    (await import('./cluster.ts')).initCluster(place, context, budgetMs);
+  const deadline = budgetMs === undefined ? undefined : AbortSignal.timeout(Math.ceil(budgetMs));
+  const asCluster = async (place: ClusterPlace, needs: Evidence) =>
+    (await import('./cluster.ts')).initCluster(place, context, { needs, deadline });
   const byPlugin = async (request: InitRequest) => {
     let code: ExitCode | undefined;
     for (const plugin of commandPlugins) code ??= await plugin.init(request, context);
     return code;
   };
-  const refuse = (hint?: string): never => {
+  /** A project that nothing recognises gets the questions for a cluster, without any guesses. */
+  const setUp = async (place: ClusterPlace, request?: InitRequest): Promise<ExitCode> => {
+    const code =
+      (await asCluster(place, 'signs')) ??
+      (request && (await byPlugin(request))) ??
+      (await asCluster(place, 'nothing'));
+    if (code !== undefined) return code;
     throw new UsageError(
-      `${path ?? defaultScenario} starts no cluster of programs that skerry can find`,
-      hint,
+      `${joinPath(place.folder, place.file)} already exists, and skerry init cannot add to it`,
+      'To write another scenario, name it: skerry init other.yaml',
     );
   };
-  const isScenario =
-    path === undefined ? existsSync(defaultScenario) : /\.ya?ml$/.test(path) && !isComposeFile(path);
-  const isOnLinux = path !== undefined && isLinuxCommand(path);
-  const mayStartNodes = path === undefined || command !== undefined || isFile(path) || isOnLinux;
-  if (!isScenario && mayStartNodes) {
-    const ofCluster = await asCluster({ folder: '.', file: defaultScenario, named: path });
-    if (ofCluster !== undefined) return ofCluster;
-    if (listsNodes(path ?? '') || (isOnLinux && command === undefined))
-      refuse('For an application, run skerry init without an argument.');
-  }
-  if (command !== undefined) return (await byPlugin({ of: 'command', command, budgetMs })) ?? refuse();
-  if (isScenario) {
+  if (path === undefined ? existsSync(defaultScenario) : /\.ya?ml$/.test(path) && !isComposeFile(path)) {
     const [folder, file] = [dirname(path ?? '.'), basename(path ?? defaultScenario)];
     if (!existsSync(folder)) throw new UsageError(`the folder ${folder} does not exist`);
     if (folder !== '.') process.chdir(folder);
-    return (
-      (await asCluster({ folder, file })) ??
-      (await byPlugin({ of: 'scenario', folder, file, budgetMs })) ??
-      refuse()
-    );
+    return setUp({ folder, file }, { of: 'scenario', folder, file, budgetMs });
   }
-  const ofPlugin = await byPlugin({ of: 'project', path, budgetMs });
-  if (ofPlugin !== undefined) return ofPlugin;
-  if (path !== undefined && isFile(path)) refuse();
-  if (/\.[cm]?[jt]s$/.test(path ?? '')) throw new UsageError(`${path} could not be read: it does not exist`);
-  if (path === undefined && existsSync('package.json'))
-    terminal.say(
-      'No cluster or application was found, so this starts a new protocol. To test a program, name its file: skerry init src/main.ts',
-    );
-  return initProtocol(path ?? nameDefault, terminal);
+  const place = { folder: '.', file: defaultScenario, named: path };
+  if (path !== undefined && isStartCommand(path))
+    return setUp(place, { of: 'command', command: path, budgetMs });
+  if (path !== undefined && (listsNodes(path) || isLinuxCommand(path))) return setUp(place);
+  if (path === undefined || isFile(path)) return setUp(place, { of: 'project', path, budgetMs });
+  if (/\.[cm]?[jt]s$/.test(path)) throw new UsageError(`${path} could not be read: it does not exist`);
+  return initProtocol(path, terminal);
 }
+
+/** Whether the working directory only has hidden files, and what installing skerry leaves behind. */
+function isEmptyProject(): boolean {
+  const ofInstallation =
+    /^(\.|node_modules$|package(-lock)?\.json$|pnpm-lock\.yaml$|yarn\.lock$|skerry-.*\.tgz$)/;
+  return readdirSync('.').every((name) => ofInstallation.test(name)) && !hasOwnScripts();
+}
+
+const hasOwnScripts = (): boolean =>
+  Object.keys(readManifest().scripts ?? {}).some((name) => name !== 'test');
 
 const isStartCommand = (path: string): boolean =>
   /^(node|npm|npx|pnpm|yarn|tsx|(ba)?sh|make|go) |\.sh$/.test(path);

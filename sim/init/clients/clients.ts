@@ -1,6 +1,6 @@
 /** Writes a client in the language of a project, with only the calls left to fill in. */
 import { isFile } from '../../programs/commands/files.ts';
-import type { Language } from '../cluster/programs.ts';
+import type { Language } from '../cluster/languages.ts';
 import type { ClientProgram, ClientRequest, ClientWriter } from './client-program.ts';
 import { goClient } from './go.ts';
 import { javaScriptClient } from './javascript.ts';

@@ -11,6 +11,7 @@ export interface RequestGuess extends RouteName {
   readonly query?: string;
   readonly body?: string;
   readonly json?: unknown;
+  readonly headers?: Readonly<Record<string, string>>;
 }
 
 /** What is known about the interface of a cluster. */

@@ -15,15 +15,18 @@ import { textIn } from '../../programs/commands/files.ts';
 import { runGuarded } from '../../sandbox/harness/guarded.ts';
 import type { JobContext } from '../../sandbox/threads/job.ts';
 import { type Loading, loadScenario } from '../../sweep/load/load.ts';
+import { type Language, languageOf, languageOfProject, sourceFiles } from './languages.ts';
 import { LauncherWatch } from './launcher.ts';
 import { type Findings, OperationFinder, type OperationSearch } from './operation-finder.ts';
-import { type Language, languageOf, sourceFiles } from './programs.ts';
 import { ownSource } from './project-files.ts';
+import { type TriedOperation, workloadTrial } from './workload-trial.ts';
 
 /** Entries of `machines`, as a scenario writes them. */
 export type MachineEntries = Readonly<Record<string, string | object>>;
 
-export type ClusterJob = { readonly file: string; readonly machines: MachineEntries } & (
+export type ClusterJob = NodesJob | { readonly kind: 'workload'; readonly file: string };
+
+type NodesJob = { readonly file: string; readonly machines: MachineEntries } & (
   | { readonly kind: 'launcher' }
   | ({ readonly kind: 'operations' } & Omit<OperationSearch, 'source'>)
 );
@@ -36,13 +39,23 @@ export interface ClusterTrial extends Findings {
   readonly refusedConnections: readonly RefusedConnection[];
   /** The code of the programs, without their packages. */
   readonly source: string;
-  /** Undefined for JavaScript, and for executables whose source is unknown. */
+  /** Undefined for executables whose source is unknown. */
   readonly language: Language | undefined;
   /** The `run` of each machine. */
   readonly runs: readonly string[];
   readonly unsupported?: Outcome['unsupported'];
   /** The virtual time at which the trial had used up its work. Absent if it has come to its end. */
   readonly gaveUpUs?: number;
+}
+
+/** The result of following the workload of a scenario with one client. */
+export interface WorkloadTrial extends Pick<Outcome, 'violations' | 'reasons' | 'unhealthy'> {
+  readonly operations: readonly TriedOperation[];
+  readonly gaveUpUs?: number;
+}
+
+interface Unloaded {
+  readonly problems: readonly Problem[];
 }
 
 /** Loads machines with a workload that only serves to give them a client. */
@@ -58,34 +71,63 @@ const launchMs = 20_000;
 const searchEventsMax = 60_000;
 const lookUs = 100_000;
 
-export async function work(
+export const work = (
   job: ClusterJob,
-  { heartbeat }: JobContext,
-): Promise<ClusterTrial | { problems: readonly Problem[] }> {
+  context: JobContext,
+): Promise<ClusterTrial | WorkloadTrial | Unloaded> =>
+  job.kind === 'workload' ? tryWorkloadIn(job.file, context) : tryNodes(job, context);
+
+async function tryWorkloadIn(file: string, { heartbeat }: JobContext): Promise<WorkloadTrial | Unloaded> {
+  const loading = await loadScenario(file);
+  if (!loading.ok) return { problems: loading.problems };
+  const { scenario, catalogue } = loading.loaded;
+  const tried = new Map<string, TriedOperation>();
+  const calm = {
+    ...faultFreeScenario(scenario),
+    limits: { ...scenario.limits, events: 2 * searchEventsMax },
+  };
+  const driver = workloadTrial(tried);
+  const { violations, reasons, unhealthy, virtualUs } = await runGuarded(
+    calm,
+    '1',
+    catalogue,
+    { driver },
+    heartbeat,
+  );
+  const isExhausted = reasons.some((reason) => reason.type === 'limit' && reason.limit === 'events');
+  return {
+    operations: [...tried.values()],
+    ...{ violations, reasons, ...(unhealthy && { unhealthy }) },
+    ...(isExhausted && { gaveUpUs: virtualUs }),
+  };
+}
+
+async function tryNodes(job: NodesJob, { heartbeat }: JobContext): Promise<ClusterTrial | Unloaded> {
   // Let nodes crash and restart while requests are tried on them. A guessed request may crash one, which should neither be reported nor end the search.
   const supervised = job.kind === 'operations' && { mayCrash: true, restart: '1s' };
   const machines = Object.entries(job.machines).map(([name, entry]) => [
     name,
-    { ...(typeof entry === 'string' ? { run: entry } : entry), ...supervised },
+    typeof entry === 'string'
+      ? { run: entry, ...supervised }
+      : { ...entry, ...('run' in entry && supervised) },
   ]);
   const loading = await loadNodes(Object.fromEntries(machines), job.file);
   if (!loading.ok) return { problems: loading.problems };
   const { scenario, catalogue, module = '.', modules } = loading.loaded;
-  const runs = Object.values(job.machines).map((entry) =>
-    typeof entry === 'string' ? entry : String((entry as { run?: unknown }).run),
+  const runs = Object.values(job.machines).flatMap((entry) =>
+    typeof entry === 'string' ? entry : 'run' in entry ? String(entry.run) : [],
   );
-  const language = languageOf([...modules, ...runs]);
+  const named = languageOf([...modules, ...runs]);
+  const language = named ?? languageOfProject();
   // The loader only knows all files of a program in JavaScript or Go.
   const source =
-    language === undefined || language === 'go'
+    named === 'javascript' || named === 'go'
       ? modules.map((path) => textIn(join(module, path))).join('\n')
-      : ownSource(sourceFiles[language]);
+      : ((language && ownSource(sourceFiles[language])) ?? '');
+  const idlePlan = { setup: [], examples: [], isCommit: false, goal: 'start', source } as const;
 
   // A run may be restarted, so `start` recreates the watch and the finder, and only the last attempt's results are kept.
-  let [watch, finder] = [
-    new LauncherWatch(),
-    new OperationFinder({ setup: [], examples: [], isCommit: false, source }),
-  ];
+  let [watch, finder] = [new LauncherWatch(), new OperationFinder(idlePlan)];
   let world: World | undefined;
   let gaveUpUs: number | undefined;
   const driver: Driver = {
@@ -93,10 +135,7 @@ export async function work(
     isScripted: true,
     start(run) {
       world = run.world;
-      [watch, finder] = [
-        new LauncherWatch(),
-        new OperationFinder({ setup: [], examples: [], isCommit: false, ...job, source }),
-      ];
+      [watch, finder] = [new LauncherWatch(), new OperationFinder({ ...idlePlan, ...job })];
       run.world.programs.inspectors.push(
         (job.kind === 'operations' ? finder : watch) satisfies ProgramInspector,
       );

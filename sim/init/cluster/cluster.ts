@@ -9,13 +9,21 @@ import { shellWord } from '../../platform/shell.ts';
 import { moduleAround } from '../../programs/commands/go.ts';
 import { loopingFunctionIn } from '../../programs/go/spin.ts';
 import { WatchedWorker } from '../../sandbox/harness/watched.ts';
+import { loadScenario } from '../../sweep/load/load.ts';
 import { hostIn } from '../../sweep/runner/aborted.ts';
 import { asRelative, type NodeCommand } from '../reading/scripts.ts';
 import { fromFolder, packageOf } from '../stack/member.ts';
-import { type ClusterJob, type ClusterTrial, loadNodes, type MachineEntries } from './cluster-job.ts';
+import {
+  type ClusterJob,
+  type ClusterTrial,
+  loadNodes,
+  type MachineEntries,
+  type WorkloadTrial,
+} from './cluster-job.ts';
 import { hasRpcOnly } from './go-programs.ts';
 import { runsOnLinux } from './linux-program.ts';
 import { type ClusterNode, type ClusterStart, clusterStarts, withoutRivals } from './nodes.ts';
+import type { SearchGoal } from './operation-finder.ts';
 import {
   type ExampleRequest,
   exampleRequests,
@@ -26,7 +34,7 @@ import {
 import { words } from './words.ts';
 
 /** Machines that did not load, or whose trial had to be broken off. */
-interface Untried {
+export interface Untried {
   readonly problems: readonly Problem[];
   /** Says which machine never finished an event, and where it was. */
   readonly stuck?: string;
@@ -40,6 +48,9 @@ export interface TriedCluster {
   readonly setup: readonly ExampleRequest[];
   readonly trial: Tried;
 }
+
+/** Suggests other nodes or a set-up in the light of a trial. Undefined if it sees no reason for that. */
+type Change = (start: ClusterStart, trial: ClusterTrial) => Partial<TriedCluster> | undefined;
 
 /** How many ways of starting the cluster are tried at most. Each trial takes a few seconds. */
 const startsMax = 3;
@@ -77,11 +88,28 @@ export const entryOf = ({ args, env, ...node }: Started) => ({
   ...(node.needsRestart && { restart: '1s' }),
 });
 
+/** The command with which a user would start a node by hand. */
+export function commandOf(node: Started): string {
+  const run = runOf(node);
+  const tool =
+    isCommand(run) || runsOnLinux(node) || node.entry === undefined
+      ? []
+      : node.entry.endsWith('.go')
+        ? 'go run'
+        : 'node';
+  const assignments = Object.entries(node.env).map(([name, value]) => `${name}=${shellWord(value)}`);
+  return [...assignments, tool, run, ...node.args.map(shellWord)].flat().join(' ');
+}
+
 export const machinesOf = ({ nodes }: ClusterStart): MachineEntries =>
   Object.fromEntries(nodes.map((node) => [node.name, entryOf(node)]));
 
 export const hasStarted = ({ listened, needsNoPort }: UnhealthyProgram): boolean =>
   listened.length > 0 || needsNoPort === true;
+
+/** Whether a trial has shown that all nodes start. */
+export const areRunning = (trial: Tried): trial is ClusterTrial =>
+  'programs' in trial && trial.programs.every(hasStarted) && trial.unsupported === undefined;
 
 /** Whether the nodes seem to be meant to keep their data across a restart. */
 export const keepsFiles = ({ source }: ClusterTrial): boolean =>
@@ -113,7 +141,7 @@ export const mayBeCluster = (trial: Tried): boolean =>
     (!trial.programs.some(hasStarted) && words.otherNodes.test(trial.source)));
 
 /** How far a trial has got. */
-function meritOf({ trial }: TriedCluster): number {
+function meritOf({ trial }: Pick<TriedCluster, 'trial'>): number {
   if ('problems' in trial) return 0;
   if (!trial.programs.every(hasStarted)) return 1;
   return (
@@ -183,36 +211,45 @@ export class ClusterSearch {
   }
 
   /**
-   * Undefined if the project has no way to start several nodes.
+   * Yields the distinct ways in which the project seems to start several nodes, the likeliest first. Only launchers are run.
    * @param named a Compose file, a script or a command to which the search is limited
-   * @param onTry is called before each way is tried
    */
-  async find(
-    named: string | undefined,
-    onTry: (start: ClusterStart) => void,
-  ): Promise<TriedCluster | undefined> {
+  async *guesses(named: string | undefined): AsyncGenerator<ClusterStart> {
     const seen = new Set<string>();
     const launched = new Map<string, string[]>();
     const watch = async (launcher: NodeCommand) => {
       const [machines, key] = [{ launcher: entryOf(launcher) }, JSON.stringify(entryOf(launcher))];
       const trial = launched.has(key)
         ? undefined
-        : await this.#perform({ kind: 'launcher', file: this.#file, machines });
+        : await this.#perform<ClusterTrial>({ kind: 'launcher', file: this.#file, machines });
       if (trial !== undefined) launched.set(key, 'commands' in trial ? [...trial.commands] : []);
       if (trial !== undefined && 'stuck' in trial) this.passedOver.set(launcher.run, trial.stuck!);
       return launched.get(key)!;
     };
-    let best: TriedCluster | undefined;
-    const all: TriedCluster[] = [];
     for await (const start of clusterStarts(watch, named, this.passedOver)) {
       const key = JSON.stringify(Object.values(machinesOf(start)));
-      if (seen.has(key) || (best !== undefined && onlyAddsCopiesTo(best, start))) continue;
+      if (!seen.has(key)) yield start;
       seen.add(key);
+    }
+  }
+
+  /**
+   * The guess that does best in a trial. Undefined if there is no guess.
+   * @param onTry is called before each one is tried
+   */
+  async find(
+    named: string | undefined,
+    onTry: (start: ClusterStart) => void,
+  ): Promise<TriedCluster | undefined> {
+    let best: TriedCluster | undefined;
+    const all: TriedCluster[] = [];
+    for await (const start of this.guesses(named)) {
+      if (best !== undefined && onlyAddsCopiesTo(best, start)) continue;
       onTry(start);
-      const tried = await this.#try(start);
+      const tried = await this.#tryGuess(start);
       if (best === undefined || rankOf(tried) > rankOf(best)) best = tried;
       all.push(tried);
-      if (rankOf(best) === meritMax || seen.size === startsMax || this.#exhausted >= exhaustedMax) break;
+      if (rankOf(best) === meritMax || all.length === startsMax || this.#exhausted >= exhaustedMax) break;
     }
     for (const tried of all)
       if (tried !== best && !tried.start.sharesComputer)
@@ -221,54 +258,65 @@ export class ClusterSearch {
   }
 
   /** Tries machines as they are. */
-  async findOperations(machines: MachineEntries, setup: readonly ExampleRequest[] = []): Promise<Tried> {
+  async tryMachines(
+    machines: MachineEntries,
+    goal: SearchGoal,
+    setup: readonly ExampleRequest[] = [],
+  ): Promise<Tried> {
     // Only this thread can show the progress of a build, whose result the worker then finds in the cache.
     const loading = await loadNodes(machines, this.#file);
     if (!loading.ok) return { problems: loading.problems };
-    const plan = { setup, examples: this.#examples, isCommit: words.commit.test(headlineOfProject()) };
-    const trial = await this.#perform({ kind: 'operations', file: this.#file, machines, ...plan });
-    if ('gaveUpUs' in trial || 'stuck' in trial) this.#exhausted += 1;
+    const plan = { setup, goal, examples: this.#examples, isCommit: words.commit.test(headlineOfProject()) };
+    const trial = await this.#perform<ClusterTrial>({
+      kind: 'operations',
+      file: this.#file,
+      machines,
+      ...plan,
+    });
+    if (goal === 'guess' && ('gaveUpUs' in trial || 'stuck' in trial)) this.#exhausted += 1;
     return trial;
   }
 
-  /** Tries a start, and then the changes that its trial suggests. */
-  async #try(given: ClusterStart): Promise<TriedCluster> {
-    const attempt = async (start: ClusterStart, setup: readonly ExampleRequest[] = []) => ({
-      start,
-      setup,
-      trial: await this.findOperations(machinesOf(start), setup),
-    });
-    let tried: TriedCluster = await attempt(given);
-    const tryChanged = async (change: (trial: ClusterTrial) => Partial<TriedCluster> | undefined) => {
-      const changed =
-        'problems' in tried.trial || this.#exhausted >= exhaustedMax ? undefined : change(tried.trial);
-      const next = changed && (await attempt(changed.start ?? tried.start, changed.setup ?? tried.setup));
-      if (next === undefined) return;
-      const isBetter = meritOf(next) > meritOf(tried) || reachOf(next) > reachOf(tried);
-      if (meritOf(next) >= meritOf(tried) && (isBetter || !('setup' in changed!))) tried = next;
-    };
-    await tryChanged((trial) => inOrder(tried.start, trial));
-    await tryChanged(({ programs }) => {
-      const start = withoutRivals(tried.start, (name) =>
-        programs.find(({ host }) => host === name)!.listened.map(({ port }) => port),
-      );
-      return start && { start };
-    });
-    await tryChanged((trial) => {
-      const isComplete = meritOf(tried) === meritMax && reachOf(tried) === trial.programs.length;
-      const setup = isComplete ? [] : this.#introductions(tried.start, trial);
-      return setup.length > 0 ? { setup } : undefined;
-    });
-    await tryChanged((trial) => {
-      const { nodes, omitted } = tried.start;
-      const strangers = strangersIn(tried.start, trial);
-      const members = nodes.filter(({ name }) => !strangers.some((stranger) => stranger.name === name));
-      const start = { ...tried.start, nodes: members, omitted: [...omitted, ...strangers] };
-      return strangers.length > 0 && members.length > 1 ? { start } : undefined;
-    });
+  /** Has one client follow the workload of the scenario, as it has been written. */
+  tryWorkload(): Promise<WorkloadTrial | Untried> {
+    return this.#perform({ kind: 'workload', file: this.#file });
+  }
+
+  /** Tries nodes that the user has confirmed. They may get an order, restarts, and the README's requests that join them, but all of them stay. */
+  tryStart(start: ClusterStart, goal: SearchGoal): Promise<TriedCluster> {
+    return this.#try(start, goal, goal === 'start' ? [inOrder] : [inOrder, this.#introduced]);
+  }
+
+  #tryGuess(start: ClusterStart): Promise<TriedCluster> {
+    return this.#try(start, 'guess', [inOrder, withoutPortClashes, this.#introduced, withoutStrangers]);
+  }
+
+  /** Tries a start, and then each change that the latest trial suggests. */
+  async #try(start: ClusterStart, goal: SearchGoal, changes: readonly Change[]): Promise<TriedCluster> {
+    let tried: TriedCluster = { start, setup: [], trial: await this.tryMachines(machinesOf(start), goal) };
+    for (const change of changes) tried = await this.#changed(tried, goal, change);
     const { restarted = [] } = 'problems' in tried.trial ? {} : tried.trial;
     const nodes = tried.start.nodes.map((node) => ({ ...node, needsRestart: restarted.includes(node.name) }));
     return { ...tried, start: { ...tried.start, nodes } };
+  }
+
+  readonly #introduced: Change = (start, trial) => {
+    const isComplete = meritOf({ trial }) === meritMax && trial.connected.length === trial.programs.length;
+    const setup = isComplete ? [] : this.#introductions(start, trial);
+    return setup.length > 0 ? { setup } : undefined;
+  };
+
+  /** Keeps a change of the nodes unless it does harm, and a set-up only if it helps. */
+  async #changed(tried: TriedCluster, goal: SearchGoal, change: Change): Promise<TriedCluster> {
+    const changed =
+      'problems' in tried.trial || this.#exhausted >= exhaustedMax
+        ? undefined
+        : change(tried.start, tried.trial);
+    if (changed === undefined) return tried;
+    const { start, setup } = { ...tried, ...changed };
+    const next = { start, setup, trial: await this.tryMachines(machinesOf(start), goal, setup) };
+    const isBetter = meritOf(next) > meritOf(tried) || reachOf(next) > reachOf(tried);
+    return meritOf(next) >= meritOf(tried) && (isBetter || !('setup' in changed)) ? next : tried;
   }
 
   /** The README's requests that seem to tell the nodes about each other, addressed to the machines. */
@@ -285,11 +333,13 @@ export class ClusterSearch {
     });
   }
 
-  async #perform(job: ClusterJob): Promise<Tried> {
-    const watched = await this.#worker.perform<Tried>(job, this.#signal);
+  async #perform<Result>(job: ClusterJob): Promise<Result | Untried> {
+    const watched = await this.#worker.perform<Result | Untried>(job, this.#signal);
     if ('result' in watched) return watched.result;
     const { reason, abort } = watched;
-    const loading = await loadNodes(job.machines, job.file);
+    const loading = await (job.kind === 'workload'
+      ? loadScenario(job.file)
+      : loadNodes(job.machines, job.file));
     const host = (loading.ok && hostIn(loading.loaded, '1', abort.machine)) || 'a node';
     const name = loopingFunctionIn(abort.error.stack);
     return { problems: [], stuck: `${host} could not be tried: ${reason}${name ? ` in ${name}` : ''}` };
@@ -324,6 +374,20 @@ function inOrder(start: ClusterStart, { startUpCalls }: ClusterTrial): { start: 
   }));
   return nodes.some(({ sleepSeconds }) => sleepSeconds > 0) ? { start: { ...start, nodes } } : undefined;
 }
+
+const withoutPortClashes: Change = (given, { programs }) => {
+  const start = withoutRivals(given, (name) =>
+    programs.find(({ host }) => host === name)!.listened.map(({ port }) => port),
+  );
+  return start && { start };
+};
+
+const withoutStrangers: Change = (given, trial) => {
+  const strangers = strangersIn(given, trial);
+  const members = given.nodes.filter(({ name }) => !strangers.some((stranger) => stranger.name === name));
+  const start = { ...given, nodes: members, omitted: [...given.omitted, ...strangers] };
+  return strangers.length > 0 && members.length > 1 ? { start } : undefined;
+};
 
 /** The programs of a start that are not part of the cluster, although others are. */
 function strangersIn({ nodes }: ClusterStart, { programs, connected, operations }: ClusterTrial) {

@@ -1,19 +1,17 @@
 /** The Go programs of the project in the working directory, and the names of their binaries. */
 import { basename, dirname, resolve } from 'node:path';
 import { relativePath } from '../../platform/paths.ts';
-import { textIn } from '../../programs/commands/files.ts';
+import { isFile, textIn } from '../../programs/commands/files.ts';
 import { binaryNameOf, mainFilesIn, parseGoCommand } from '../../programs/commands/go.ts';
 import { CommandError } from '../../programs/commands/shell.ts';
 import { asRelative } from '../reading/scripts.ts';
+import { asScript } from './makefile.ts';
 import { ownFiles, ownFolders } from './project-files.ts';
 import { commandsOf, unquoted } from './shell-script.ts';
 import { words } from './words.ts';
 
 /** The files that may say how a binary is built. */
 const buildFile = /^(readme|makefile|dockerfile)|\.(sh|dockerfile)$/i;
-
-/** The name of a Go file that is neither a test nor generated. */
-export const goFile = /(?<!_test|\.pb)\.go$/;
 
 export class GoPrograms {
   /** The folders that have a `func main`, and whose names do not rule out a node. */
@@ -62,6 +60,7 @@ export class GoPrograms {
       this.servers.length === 1 &&
       /^[./].*\/[\w-]+$|^\.?\/[\w-]+$/.test(command) &&
       !/\/(ba)?sh$/.test(command) &&
+      !isFile(resolve(folder, command)) &&
       !words.notNode.test(command);
     const path = this.#binaries.get(basename(command)) ?? (isOnlyChoice ? this.servers[0] : undefined);
     if (path === undefined) return undefined;
@@ -74,16 +73,6 @@ export class GoPrograms {
       ...line.slice(at + 1),
     ];
   }
-}
-
-/** The text of a Makefile or a Procfile as a shell script. Other texts stay as they are. */
-export function asScript(file: string, text: string): string {
-  if (/^Procfile/.test(basename(file))) return text.replace(/^[\w-]+: /gm, '');
-  if (!/^makefile$/i.test(basename(file))) return text;
-  return text
-    .replace(/^(\w+) *[:?]?= *(.*)$/gm, '$1="$2"')
-    .replace(/^[\w./-]+:.*$|^\t[@-]*/gm, '')
-    .replace(/\$\((\w+)\)|\$(\$)/g, (_, name, dollar) => dollar ?? `\${${name}}`);
 }
 
 /** Whether the HTTP server in some code only carries `net/rpc`, and has no routes. */

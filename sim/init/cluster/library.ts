@@ -1,21 +1,29 @@
 /** Recognises a project that is a library of locks or caches. It has no nodes to start, so each client gets a copy of it. */
 
+import { numbered } from '../../engine/scenario/hosts.ts';
 import { UsageError } from '../../platform/usage-error.ts';
 import { isFile, manifestIn, textIn } from '../../programs/commands/files.ts';
 import { Code } from '../reading/code.ts';
 import { asRelative, startProgram } from '../reading/scripts.ts';
-import type { ServerAddress } from './client-text.ts';
-import { GoPrograms, goFile } from './go-programs.ts';
+import type { ServerAddress } from './addresses.ts';
+import type { MachineEntries } from './cluster-job.ts';
+import { GoPrograms } from './go-programs.ts';
+import { type Language, languageOfProject, sourceFiles } from './languages.ts';
 import { ownSource } from './project-files.ts';
 import { headlineOfProject } from './readme.ts';
-import type { LibrarySubject } from './scenario-text.ts';
 import { words } from './words.ts';
 
-export interface Library extends LibrarySubject {
+export interface Library {
+  readonly subject: 'locks' | 'caches';
+  readonly language: Language;
+  /** The databases that it talks to. Empty if it names none. */
+  readonly machines: MachineEntries;
   readonly addresses: readonly ServerAddress[];
   /** How a file at the root of a package in JavaScript imports it. */
   readonly specifier: string;
 }
+
+export type LibraryStore = 'redis' | 'postgres';
 
 const ports = { redis: 6379, postgres: 5432 };
 
@@ -23,25 +31,55 @@ const ports = { redis: 6379, postgres: 5432 };
 export function libraryOfProject(): Library | undefined {
   const headline = headlineOfProject();
   const subject = words.lockLibrary.test(headline) ? 'locks' : words.cache.test(headline) && 'caches';
-  const isGo = isFile('go.mod');
-  const source = subject && (isGo ? sourceOfGoLibrary() : sourceOfPackage());
-  if (!subject || source === undefined) return undefined;
-  const service = (['redis', 'postgres'] as const).find((each) => words[each].test(`${headline} ${source}`));
-  const isQuorum = service === 'redis' && words.lockOnQuorum.test(`${headline} ${source}`);
-  const { name, main, exports } = manifestIn('.') as Readonly<Record<string, unknown>>;
-  const names = service === undefined ? [] : isQuorum ? [1, 2, 3].map((n) => service + n) : [service];
+  if (!subject) return undefined;
+  const language = languageOfProject() ?? 'javascript';
+  const source = language === 'javascript' ? sourceOfPackage() : language === 'go' ? sourceOfGoLibrary() : '';
+  if (source === undefined) return undefined;
+  const store = (['redis', 'postgres'] as const).find((each) => words[each].test(`${headline} ${source}`));
+  // Only a library in JavaScript can run without servers, because skerry can call its functions.
+  if (store === undefined && language !== 'javascript') return undefined;
+  const isQuorum = store === 'redis' && words.lockOnQuorum.test(`${headline} ${source}`);
+  return libraryOn(subject, store, isQuorum ? 3 : 1);
+}
+
+/** The project in the working directory as a library that talks to so many independent servers. */
+export function libraryOn(
+  subject: Library['subject'],
+  store: LibraryStore | undefined,
+  count: number,
+): Library {
+  const names = store === undefined ? [] : count === 1 ? [store] : numbered(store, count);
+  return { subject, ...talkingTo(Object.fromEntries(names.map((server) => [server, { service: store }]))) };
+}
+
+/** The project as a library that talks to the machines of a scenario. Undefined unless all of them are Redis or Postgres. */
+export const libraryOfStores = (machines: MachineEntries): Omit<Library, 'subject'> | undefined =>
+  Object.values(machines).every((entry) => typeof entry === 'object' && 'service' in entry)
+    ? talkingTo(machines)
+    : undefined;
+
+function talkingTo(machines: MachineEntries): Omit<Library, 'subject'> {
+  const { name, main = 'index.js', exports } = manifestIn('.') as Readonly<Record<string, unknown>>;
+  const entries = Object.entries(
+    machines as Readonly<Record<string, { service: LibraryStore; count?: number }>>,
+  );
   return {
-    subject,
-    type: subject === 'locks' ? 'mutex' : 'kv',
-    isGo,
+    machines,
+    language: languageOfProject() ?? 'javascript',
     specifier: exports === undefined ? asRelative(String(main)) : String(name),
-    machines: Object.fromEntries(names.map((server) => [server, { service }])),
-    addresses: names.map((server) => ({ server, address: `${server}:${ports[service!]}` })),
+    addresses: entries.flatMap(([entry, { service, count = 1 }]) =>
+      (count === 1 ? [entry] : numbered(entry, count)).map((server) => ({
+        server,
+        address: `${server}:${ports[service]}`,
+      })),
+    ),
   };
 }
 
 const sourceOfGoLibrary = (): string | undefined =>
-  new GoPrograms().servers.every((folder) => words.example.test(folder)) ? ownSource(goFile) : undefined;
+  new GoPrograms().servers.every((folder) => words.example.test(folder))
+    ? ownSource(sourceFiles.go)
+    : undefined;
 
 /** The manifest and the code of a package that others import, and that starts no server. */
 function sourceOfPackage(): string | undefined {

@@ -15,7 +15,7 @@ export interface LinuxPrograms {
 }
 
 export const runsOnLinux = ({ entry }: Pick<NodeCommand, 'entry'>): boolean =>
-  entry !== undefined && (/\.(rs|py)$/.test(entry) || isElf(entry));
+  entry !== undefined && (/\.(rs|py|java)$/.test(entry) || isElf(entry));
 
 /** Only the nodes of a cluster can be written in another language than JavaScript. */
 export const cannotBeApplication = (program: Pick<NodeCommand, 'entry'>): boolean =>

@@ -1,12 +1,14 @@
 /** Finds the ways in which a project starts the nodes of a cluster: a Compose file, scripts, a launcher, or commands in its README. */
 import { basename, dirname } from 'node:path';
 import { distinctBy, groupBy } from '../../check/collections.ts';
+import { numbered } from '../../engine/scenario/hosts.ts';
 import { isCommand } from '../../engine/scenario/machines/command.ts';
 import { codeOf } from '../../engine/scenario/replicas/code.ts';
 import { joinPath, relativePath } from '../../platform/paths.ts';
 import { shellWord } from '../../platform/shell.ts';
 import { UsageError } from '../../platform/usage-error.ts';
 import { filesNamed, isElf, isFile, manifestIn, textIn } from '../../programs/commands/files.ts';
+import { commandsIn, splitLine } from '../../programs/process/children/shell.ts';
 import { Code } from '../reading/code.ts';
 import { filledIn } from '../reading/compose.ts';
 import { findDatabases, serviceOfImage } from '../reading/databases.ts';
@@ -18,8 +20,9 @@ import { type ComposeService, readComposeServices } from '../stack/compose-servi
 import { containerPart } from '../stack/containers.ts';
 import { fromFolder, mentions, type StackPart, variablesWhere, within } from '../stack/member.ts';
 import { nodeCommand } from '../stack/signs.ts';
-import { asScript } from './go-programs.ts';
+import { isNodePackage } from './languages.ts';
 import { cannotBeApplication, runsOnLinux } from './linux-program.ts';
+import { asScript, targetsIn } from './makefile.ts';
 import { ProjectPrograms } from './programs.ts';
 import { ownFolders } from './project-files.ts';
 import {
@@ -75,7 +78,8 @@ const composeFile = /^(docker-)?compose([.-](?!override)[\w.-]+)?\.ya?ml$|[.-]co
 const filesLike = (name: RegExp): string[] => filesNamed(name, ownFolders(folderDepthMax));
 
 export const isPackage = (folder: string): boolean =>
-  ['package.json', 'go.mod', 'Cargo.toml', 'pyproject.toml', 'requirements.txt'].some((manifest) =>
+  isNodePackage(folder) ||
+  ['go.mod', 'Cargo.toml', 'pyproject.toml', 'requirements.txt', 'pom.xml'].some((manifest) =>
     isFile(joinPath(folder, manifest)),
   );
 
@@ -88,17 +92,6 @@ export const clusterFolders = (): string[] =>
       !words.example.test(folder) &&
       (describesCluster() || within(folder, describesCluster)),
   );
-
-/** Whether a scenario that the user has begun by hand has the nodes of a cluster, and no operations yet. */
-export function onlyHasNodes(written: string): boolean {
-  if (/^(extends|protocol):|\b(requests|service|type):/m.test(written) || !/^machines:/m.test(written))
-    return false;
-  const hasCopies = /\bcount:/.test(written) || written.split(/\brun:/).length > 2;
-  const hasNoApplication = new ProjectPrograms().servers.length > 0 && !isFile('package.json');
-  return (
-    hasNoApplication || /\bmodel: kv\b|\{(peers|all)\b/.test(written) || (hasCopies && describesCluster())
-  );
-}
 
 /** Whether a program keeps its data in a database. If so, its instances are replicas of a web service, not nodes of a cluster. */
 export function usesDatabase({ entry, env }: NodeCommand): boolean {
@@ -150,15 +143,15 @@ export async function* clusterStarts(
     if (clusters.length === 0) passedOver.set(file, mistake ?? whyNoCluster(starts, more));
     yield* clusters;
   }
-  for (const { source, script, folder } of named === undefined
-    ? scriptsOfProject()
-    : [{ source: named, script: scriptNamedBy(named), folder: '.' }]) {
+  for (const { source, script } of named === undefined
+    ? scriptsOfProject(programs)
+    : scriptsNamedBy(named, programs)) {
     const unknown = source.endsWith('.sh') ? unknownInStartOf(script, programs) : undefined;
     if (unknown !== undefined) {
       passedOver.set(source, `only a shell could work out ${unknown}`);
       continue;
     }
-    const starts = distinctStarts(startsIn(script, folder, programs));
+    const starts = distinctStarts(startsIn(script, '.', programs));
     const launchers = starts.filter(isLauncher);
     for (const launcher of launchers) {
       const launched = (await watch(launcher)).flatMap((line) => startsIn(line, '.', programs));
@@ -167,7 +160,7 @@ export async function* clusterStarts(
     const nodes = starts.filter((start) => !launchers.includes(start) || hasTwin(start, starts));
     const walkthroughs = /\.md$/i.test(source) ? walkthroughsIn(documentIn(source)) : [];
     const parts = walkthroughs.flatMap((part) => {
-      const keys = startsIn(part, folder, programs).map(keyOf);
+      const keys = startsIn(part, '.', programs).map(keyOf);
       const isInPart = (node: Start) => keys.includes(keyOf(node));
       const omitted = nodes
         .filter((node) => !isInPart(node))
@@ -211,9 +204,10 @@ function whyNoCluster(starts: readonly Start[], { omitted = [] }: Partial<Cluste
 export const listsNodes = (path: string): boolean =>
   isComposeFile(path) || /\.md$|(^|\/)(Make|Proc)file$/i.test(path);
 
-function scriptNamedBy(named: string): string {
-  if (!listsNodes(named)) return named;
-  return /\.md$/i.test(named) ? codeIn(documentIn(named)).join('\n') : asScript(named, textIn(named));
+function scriptsNamedBy(named: string, programs: ProjectPrograms): Script[] {
+  if (!listsNodes(named)) return [{ source: named, script: named }];
+  if (!/\.md$/i.test(named)) return scriptsIn(named, programs);
+  return [{ source: named, script: codeIn(documentIn(named)).join('\n') }];
 }
 
 /** A container that runs a program of the project in another language than JavaScript. */
@@ -221,7 +215,7 @@ function foreignPart(service: ComposeService, programs: ProjectPrograms): StackP
   const { name, hosts, ports, dependencies, entrypoint, command, env, buildFolders, base } = service;
   if (
     !programs.mayExist ||
-    (buildFolders.length === 0 && !/^(golang|rust|python)\b/.test(base) && isOfLibrary(base))
+    (buildFolders.length === 0 && !words.languageImage.test(base) && isOfLibrary(base))
   )
     return undefined;
   const line = filledIn(`${entrypoint} ${command}`.trim(), env);
@@ -242,7 +236,7 @@ function foreignPart(service: ComposeService, programs: ProjectPrograms): StackP
     dependencies,
     folder: '.',
     program,
-    code: new Code(...(isElf(start.entry!) ? [] : [start.entry!])),
+    code: new Code(...[start.entry!].filter((entry) => isFile(entry) && !isElf(entry))),
   };
 }
 
@@ -275,7 +269,7 @@ function containersIn(
   const nameOf = (hosts: readonly string[]) =>
     sources.flatMap((source) => hosts.filter((host) => mentions({ source }, host)))[0] ?? hosts[0];
   return {
-    starts: members.map(({ program, hosts, ports, code }) => {
+    starts: members.flatMap(({ name, program, hosts, ports, code }) => {
       // Docker sets this variable in every container.
       const env = {
         ...(/\b(env(::var)?|environ(\.get)?|getenv)\W+HOSTNAME\b/.test(code.source) && {
@@ -283,7 +277,9 @@ function containersIn(
         }),
         ...program.env,
       };
-      return { ...program, env, name: nameOf(hosts), ports };
+      const { replicas } = services.find((service) => service.name === name)!;
+      const names = replicas === 1 ? [nameOf(hosts)] : numbered(name, replicas);
+      return names.map((each) => ({ ...program, env, name: each, ports }));
     }),
     missingFiles: distinctBy(
       services.flatMap(({ envFiles }) =>
@@ -299,27 +295,42 @@ function containersIn(
   };
 }
 
-/** The texts that may start all nodes, the likeliest first. */
-function scriptsOfProject(): { source: string; script: string; folder: string }[] {
+/** Shell commands that may start all nodes, and where they come from. */
+interface Script {
+  readonly source: string;
+  readonly script: string;
+}
+
+/** The likeliest first. */
+function scriptsOfProject(programs: ProjectPrograms): Script[] {
   const names = Object.keys(readManifest().scripts ?? {}).filter((name) => !words.notNode.test(name));
   const files = filesLike(/\.(sh|bat|cmd)$|^(Procfile|Makefile)$/).filter(
-    (file) => !words.notNode.test(basename(file)),
+    (file) => !words.notNode.test(file),
   );
-  const ofPackage = names.map((name) => ({
-    source: `npm run ${name}`,
-    script: `npm run ${name}`,
-    folder: '.',
-  }));
+  const ofPackage = names.map((name) => ({ source: `npm run ${name}`, script: `npm run ${name}` }));
   return [
-    ...ofPackage,
-    {
-      source: 'the scripts of package.json',
-      script: ofPackage.map(({ script }) => script).join('\n'),
-      folder: '.',
-    },
-    ...files.map((file) => ({ source: file, script: asScript(file, textIn(file)), folder: '.' })),
-    { source: readmeFile() ?? '', script: codeIn(readmeText()).join('\n'), folder: '.' },
+    ...alternativesAmong(ofPackage, 'the scripts of package.json', programs),
+    ...files.flatMap((file) => scriptsIn(file, programs)),
+    { source: readmeFile() ?? '', script: codeIn(readmeText()).join('\n') },
   ];
+}
+
+function scriptsIn(file: string, programs: ProjectPrograms): Script[] {
+  if (!/^makefile$/i.test(basename(file))) return [{ source: file, script: asScript(file, textIn(file)) }];
+  const targets = targetsIn(textIn(file))
+    .filter(({ name }) => !words.notNode.test(name))
+    .map(({ name, script }) => ({ source: `the target ${name} of ${file}`, script }));
+  return alternativesAmong(targets, file, programs);
+}
+
+/**
+ * The ways to start a cluster with the scripts of a package, or the targets of a Makefile. One that starts several nodes is a way by itself,
+ * so only those that start a single node are combined.
+ * @param source names that combination
+ */
+function alternativesAmong(scripts: readonly Script[], source: string, programs: ProjectPrograms): Script[] {
+  const single = scripts.filter(({ script }) => distinctStarts(startsIn(script, '.', programs)).length === 1);
+  return [...scripts, { source, script: single.map(({ script }) => script).join('\n') }];
 }
 
 /**
@@ -394,7 +405,7 @@ function innerScripts(line: readonly string[], scriptName: string | undefined, f
     return [scripts[scriptName]];
   // Unwrap a command that is run in a new terminal, as in `start cmd /k node server.js`.
   const at = line.findIndex(
-    (word, index) => index > 0 && /^(node|npm|npx|yarn|go|cargo|python3?)$/.test(word),
+    (word, index) => index > 0 && /^(node|npm|npx|yarn|go|cargo|java|python3?)$/.test(word),
   );
   if (at > 0 && /^(start|cmd|\S*term\w*|konsole)$/.test(line[0]!)) return [line.slice(at).join(' ')];
   const runsScripts = line.some((word) => /^(npm-run-all|run-p)$/.test(word));
@@ -441,6 +452,35 @@ function hasReplicas(nodes: readonly Start[]): boolean {
       new Set(twins.flatMap(numbersIn)).size > 1 ||
       (twins.length > 1 && twins.some(({ args }) => words.peers.test(args.join(' ')))),
   );
+}
+
+/**
+ * The nodes that a user starts with these commands. Each runs as it is written, unless it names a binary that skerry can build, and that
+ * does not exist yet.
+ * @param names those that the nodes have had so far, if any
+ */
+export function nodesStartedBy(
+  commands: readonly string[],
+  names: readonly (string | undefined)[],
+): ClusterNode[] {
+  const programs = new ProjectPrograms();
+  const starts = commands.map((command, at): Start => {
+    const [, assignments = '', run = ''] = /^((?:\w+=(?:'[^']*'|"[^"]*"|\S)*\s+)*)(.*?)\s*&?$/s.exec(
+      command.trim(),
+    )!;
+    const [first = '', ...rest] = commandsIn(run)[0]?.words ?? [];
+    const [built] = first.includes('/') && !isFile(first) ? startsIn(command, '.', programs) : [];
+    const env = Object.fromEntries(
+      splitLine(assignments)[0]!.words.map((word) => unquoted(word).split(/=(.*)/s)),
+    );
+    return { ...(built ?? { run, entry: undefined, args: rest, env }), name: names[at] };
+  });
+  // The arguments were only needed to find the names in them.
+  return withNames(starts.map((start) => ({ ...start, entry: 'node' }))).map(({ name }, at) => ({
+    ...starts[at]!,
+    ...(starts[at]!.entry === undefined && { args: [] }),
+    name,
+  }));
 }
 
 /** Nodes keep their names. One without a name gets the host or the id in its settings, or else the name of its file and a number. */

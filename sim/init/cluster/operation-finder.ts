@@ -31,7 +31,11 @@ export interface OperationSearch extends Omit<Clues, 'routes'> {
   readonly setup: readonly ExampleRequest[];
   /** Whether the project calls itself a commit or a saga. The requests of its README are then also sent as they are. */
   readonly isCommit: boolean;
+  readonly goal: SearchGoal;
 }
+
+/** Whether to only watch the nodes start, to guess a put and a get, or to try the two that the user has named. */
+export type SearchGoal = 'start' | 'guess' | { readonly put: RequestGuess; readonly get: RequestGuess };
 
 /** A request that has succeeded, and the base URL at which it first did. */
 export interface Success {
@@ -62,7 +66,7 @@ export interface Findings {
   routes: string[];
   /** Those of the routes that nodes have called on each other. */
   peerRoutes: string[];
-  /** For each route, the nodes' distinct responses to the first, simplest put that was tried. */
+  /** For each route, the nodes' distinct responses to the first, simplest put that was tried, and to a get that the user has named. */
   answers: Record<string, string[]>;
   /** The first request that has succeeded on each route. */
   successes: Success[];
@@ -207,7 +211,7 @@ export class OperationFinder implements ProgramInspector {
       );
       if (owner !== undefined) this.findings.startUpCalls.push([from, owner.id]);
     }
-    if (endpoints.length === 0) return host.clock.sleep(electionMs[1]!);
+    if (endpoints.length === 0 || this.#plan.goal === 'start') return host.clock.sleep(electionMs[1]!);
     for (const request of this.#plan.setup) await this.#setUp(request);
     const clues = new Map<string, Clues>();
     for (const [group, members] of groupBy(endpoints, (endpoint) => endpoint.group))
@@ -225,7 +229,7 @@ export class OperationFinder implements ProgramInspector {
       if ((await this.#pairsAmong(endpoints, clues)).length === 0) continue;
       // Search again: the leader may have been elected partway through the first search, after the best candidates had been tried.
       const pair = (await this.#pairsAmong(endpoints, clues)).find(
-        (found) => !this.#isForPeers(found, endpoints),
+        (found) => this.#plan.goal !== 'guess' || !this.#isForPeers(found, endpoints),
       );
       if (pair === undefined) continue;
       this.findings.operations = await this.#survey(pair, endpoints);
@@ -338,12 +342,12 @@ export class OperationFinder implements ProgramInspector {
   }
 
   #deliver(base: string, request: RequestGuess, key = '', value = 0) {
-    const { method, path, query, body, json } = request;
+    const { method, path, query, body, json, headers } = request;
     const url = base + path + (query === undefined ? '' : `?${query}`);
     const template = {
       method,
       url,
-      headers: { 'user-agent': ownAgent },
+      headers: { 'user-agent': ownAgent, ...headers },
       json,
       ...(body !== undefined && { body }),
     };
@@ -371,14 +375,16 @@ export class OperationFinder implements ProgramInspector {
   /** Where the response to a read has the value. Undefined if it does not have it. */
   async #placeAt({ url }: Endpoint, get: RequestGuess, { key, value }: { key: string; value: number }) {
     const response = await this.#send(url, get, key);
+    if (typeof this.#plan.goal === 'object') this.#noteAnswers(get, [response]);
     return response && response.status < 300 ? placeOf(value, key, response) : undefined;
   }
 
   /** For each route through which a value can be written and read back: the first way to do that. */
   async #pairsAmong(endpoints: readonly Endpoint[], clues: ReadonlyMap<string, Clues>): Promise<Pair[]> {
+    const { goal } = this.#plan;
     const pairs: Pair[] = [];
     for (const [group, members] of groupBy(endpoints, (endpoint) => endpoint.group)) {
-      for (const shapes of putCandidates(clues.get(group)!)) {
+      for (const shapes of typeof goal === 'object' ? [[goal.put]] : putCandidates(clues.get(group)!)) {
         const pair = await this.#firstPair(shapes, members, clues.get(group)!);
         if (pair !== undefined) pairs.push(pair);
       }
@@ -391,20 +397,17 @@ export class OperationFinder implements ProgramInspector {
     endpoints: readonly Endpoint[],
     clues: Clues,
   ): Promise<Pair | undefined> {
+    const { goal } = this.#plan;
     for (const put of shapes) {
       const writes = await Promise.all(endpoints.map((at) => this.#write(at, put)));
-      if (writes.every(({ response }) => response === undefined || [404, 405].includes(response.status)))
-        return undefined;
-      const answers = writes.flatMap(({ response }) =>
-        response ? `${response.status} ${excerptOf(response.text, answerLengthMax)}` : [],
-      );
-      // Ignore long numbers when removing duplicates: each node was sent a different key and value, which its response may quote.
-      if (put === shapes[0])
-        this.findings.answers[titleOf(put)] = distinctBy(answers, (answer) => answer.replace(/\d{4,}/g, ''));
+      const responses = writes.map(({ response }) => response);
+      const isAbsent = responses.every((response) => !response || [404, 405].includes(response.status));
+      if (isAbsent && goal === 'guess') return undefined;
+      if (put === shapes[0]) this.#noteAnswers(put, responses);
       const accepted = writes.filter(({ response }) => mayBeStored(response));
       for (const pauseMs of accepted.length > 0 ? applyMs : []) {
         await this.#host.clock.sleep(pauseMs);
-        for (const get of getCandidates(clues, put)) {
+        for (const get of typeof goal === 'object' ? [goal.get] : getCandidates(clues, put)) {
           const places = await Promise.all(accepted.map((write) => this.#placeAt(write.at, get, write)));
           const found = places.findIndex((place) => place !== undefined);
           if (found < 0) continue;
@@ -416,6 +419,14 @@ export class OperationFinder implements ProgramInspector {
       }
     }
     return undefined;
+  }
+
+  #noteAnswers(request: RequestGuess, responses: readonly (Received | undefined)[]): void {
+    const answers = responses.flatMap((response) =>
+      response ? `${response.status} ${excerptOf(response.text, answerLengthMax)}` : [],
+    );
+    // Ignore long numbers when removing duplicates: each node was sent a different key and value, which its response may quote.
+    this.findings.answers[titleOf(request)] = distinctBy(answers, (answer) => answer.replace(/\d{4,}/g, ''));
   }
 
   /** Whether a second put replaces the value of the first, and whether the get tells keys apart. */

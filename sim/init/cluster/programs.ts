@@ -1,38 +1,20 @@
 /** The programs of the project in the working directory that are not written in JavaScript. */
-import { basename, resolve } from 'node:path';
+import { basename, dirname, resolve } from 'node:path';
 import { shellWord } from '../../platform/shell.ts';
 import { filesNamed, isElf, isFile, isLinuxFile } from '../../programs/commands/files.ts';
 import { findCommand } from '../../programs/linux/command/search.ts';
 import { commandsIn } from '../../programs/process/children/shell.ts';
 import { asRelative, type NodeCommand } from '../reading/scripts.ts';
 import { CargoPrograms } from './cargo-programs.ts';
-import { GoPrograms, goFile } from './go-programs.ts';
+import { GoPrograms } from './go-programs.ts';
+import { javaPrograms } from './java-programs.ts';
+import { isNodePackage, sourceFiles } from './languages.ts';
 import type { LinuxPrograms } from './linux-program.ts';
 import { ownFiles, ownSource } from './project-files.ts';
 import { PythonPrograms } from './python-programs.ts';
 import { describesCluster } from './readme.ts';
 import { unquoted } from './shell-script.ts';
 import { words } from './words.ts';
-
-/** The languages in which `skerry init` writes clients. */
-export type Language = 'javascript' | 'go' | 'rust' | 'python' | 'java' | 'cpp';
-
-/** How each shows in the commands of machines, or in the names of their files. */
-const signs: Readonly<Record<Language, RegExp>> = {
-  go: /\.go$/,
-  rust: /(^|\s)cargo |\btarget\/(debug|release)\/|\.rs$/,
-  python: /(^|[\s/])python[\d.]* |\.py(\s|$)/,
-};
-
-export const languageOf = (commandsAndFiles: readonly string[]): Language | undefined =>
-  (Object.keys(signs) as Language[]).find((name) => commandsAndFiles.some((text) => signs[name].test(text)));
-
-/** The names of the source files of each. */
-export const sourceFiles: Readonly<Record<Language, RegExp>> = {
-  go: goFile,
-  rust: /\.rs$/,
-  python: /(?<!_pb2|_pb2_grpc|[._]client)\.py$/,
-};
 
 /** Whether an argument of `skerry init` is a program that runs on a simulated Linux, or a command that begins with one. */
 export function isLinuxCommand(given: string): boolean {
@@ -60,14 +42,19 @@ const executables = (includesInstalled: boolean): LinuxPrograms => ({
 /** Projects in JavaScript and Go often have tools in other languages, and those must not be taken for nodes. */
 function kindsOfProject(named: string | undefined, hasGo: boolean): LinuxPrograms[] {
   const cargo = new CargoPrograms();
-  if (named !== undefined && isLinuxCommand(named)) return [cargo, new PythonPrograms(), executables(true)];
-  const isNode = isFile('package.json') || filesNamed(/\.[cm]?[jt]s$/, ['.']).length > 0;
-  const hasNode = isNode || ownFiles(/^package\.json$/).length > 0;
+  if (named !== undefined && isLinuxCommand(named))
+    return [cargo, new PythonPrograms(), javaPrograms, executables(true)];
+  const isNode = isNodePackage('.') || filesNamed(sourceFiles.javascript, ['.']).length > 0;
+  const hasNode =
+    isNode ||
+    ownFiles(/^package\.json$/)
+      .map(dirname)
+      .some(isNodePackage);
   if (hasNode && !describesCluster()) return [];
   if (isNode || hasGo) return isFile('Cargo.toml') ? [cargo] : [];
   if (cargo.packages.length > 0) return [cargo];
-  if (hasNode && !words.listensInPython.test(ownSource(sourceFiles.python))) return [];
-  return [new PythonPrograms(), executables(named !== undefined)];
+  if (hasNode && !words.listensInPython.test(ownSource(sourceFiles.python))) return [javaPrograms];
+  return [new PythonPrograms(), javaPrograms, executables(named !== undefined)];
 }
 
 /** A variable that nothing has set is empty. */

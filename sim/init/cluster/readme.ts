@@ -117,17 +117,28 @@ const plainRequests = (code: string): ExampleRequest[] =>
 const curlCalls = (markdown: string): ExampleRequest[] =>
   codeIn(markdown)
     .flatMap((code) => commandsOf(code, '.'))
-    .flatMap((command) => {
-      const args = command.words.map(unquoted).map((word) => word.replace(/^-X(?=\w)/, '-X='));
-      if (!args.includes('curl')) return [];
-      const bodies = takeOption(args, /^(-d|--(data(-\w+)?|json))$/);
-      const {
-        values: [method = bodies.values.length > 0 ? 'POST' : 'GET'],
-        rest,
-      } = takeOption(bodies.rest, /^(-X|--request)$/);
-      const url = rest
-        .find((word) => /^(https?:\/\/|[\w.-]+:\d+\/)/.test(word))
-        ?.replace(/^(?!http)/, 'http://');
-      const body = parsed(bodies.values[0] ?? '');
-      return url !== undefined && URL.canParse(url) ? { method: method.toUpperCase(), url, body } : [];
-    });
+    .flatMap((command) => curlRequestOf(command.words) ?? [])
+    .map(({ method, url, body = '' }) => ({ method, url, body: parsed(body) }));
+
+/**
+ * The request that a call of curl sends, with the names of its headers in lower case. Undefined for any other command.
+ * @param line its words, still quoted
+ */
+export function curlRequestOf(line: readonly string[]) {
+  const args = line.map(unquoted).map((word) => word.replace(/^-X(?=\w)/, '-X='));
+  if (!args.includes('curl')) return undefined;
+  const bodies = takeOption(args, /^(-d|--(data(-\w+)?|json))$/);
+  const methods = takeOption(bodies.rest, /^(-X|--request)$/);
+  const headers = takeOption(methods.rest, /^(-H|--header)$/);
+  const url = headers.rest
+    .find((word) => /^(https?:\/\/|[\w.-]+:\d+\/)/.test(word))
+    ?.replace(/^(?!https?:)/, 'http://');
+  if (url === undefined || !URL.canParse(url)) return undefined;
+  const fields = headers.values.map((header) => header.split(/: *(.*)/s));
+  return {
+    method: (methods.values[0] ?? (bodies.values.length > 0 ? 'POST' : 'GET')).toUpperCase(),
+    url,
+    body: bodies.values.length > 0 ? bodies.values.join('&') : undefined,
+    headers: Object.fromEntries(fields.map(([name = '', value = '']) => [name.toLowerCase(), value])),
+  };
+}

@@ -1,6 +1,10 @@
-/** The text of the scenario that `skerry init` writes for a cluster. Each blank in it is marked with `TODO`. */
+/**
+ * The text of the scenario that `skerry init` writes for a cluster: a paragraph for each of its three questions. An answer that is only a
+ * guess is marked with `UNCONFIRMED`, and a blank with `TODO`.
+ */
 
 import { stringify } from 'yaml';
+import { checksFor, unknownGuarantee } from '../../../scenarios/general/ladder.ts';
 import { distinctBy } from '../../check/collections.ts';
 import { titleOf } from '../../http/requests/routes.ts';
 import { escapeTemplate } from '../../http/template.ts';
@@ -12,21 +16,31 @@ import type { Operations, Success } from './operation-finder.ts';
 import { type ExampleRequest, readmeText } from './readme.ts';
 import { words } from './words.ts';
 
-/** The first line of a generated cluster scenario. A later `skerry init` uses it to tell this from the scenario of a web service. */
-export const clusterHeading = '# A cluster, as skerry init has found it';
 export const blankMark = 'TODO';
+export const guessMark = 'UNCONFIRMED';
 
-/** The workloads for which `skerry init` writes a client. */
-export type ClientType = 'kv' | 'mutex' | 'transfer' | 'txn' | 'book';
+export const questions = {
+  nodes: 'How do the nodes start?',
+  use: 'How do clients use them?',
+  promise: 'What do they promise?',
+} as const;
 
-/** What the scenario of a library needs to know. */
-export interface LibrarySubject {
-  readonly subject: 'locks' | 'caches';
-  readonly type: ClientType;
-  readonly isGo: boolean;
-  /** The databases that it talks to. Empty if it names none. */
-  readonly machines: MachineEntries;
-}
+/** The workloads for which `skerry init` writes a client, with what clients do in each. */
+export const clientTypes = {
+  kv: 'write and read keys',
+  mutex: 'acquire and release locks',
+  transfer: 'move money between accounts',
+  txn: 'write several keys in one transaction',
+  book: 'reserve one item at each of several services',
+} as const;
+
+export type ClientType = keyof typeof clientTypes;
+
+/** Why `skerry init` has chosen an answer. Undefined if the user has given it. */
+export type Grounds = string | undefined;
+
+const asked = (question: string, grounds: Grounds): string =>
+  `# ${question}${grounds === undefined ? '' : ` ${guessMark}: ${grounds}.`}`;
 
 /** A value on one line. */
 const inline = (value: unknown): string =>
@@ -47,20 +61,23 @@ function entryLines(name: string, entry: string | object): string[] {
   return [`${name}:`, ...indented(Object.entries(entry).map(([key, value]) => `${key}: ${inline(value)}`))];
 }
 
-export const machinesLines = (source: string, machines: MachineEntries): string[] => [
-  `${clusterHeading} in ${source}.`,
+export const machinesLines = (machines: MachineEntries, grounds: Grounds): string[] => [
+  asked(questions.nodes, grounds),
   'machines:',
   ...indented(Object.entries(machines).flatMap(([name, entry]) => entryLines(name, entry))),
 ];
 
-const machineBlankHeading = `${clusterHeading}, except for how its nodes start.`;
-const machineBlankTask = `# ${blankMark}: give each node its own settings, and then run skerry init again.`;
+/** The machines of a library that talks to no servers: its copies, whose functions skerry calls. */
+export const libraryMachinesLines = (client: string, grounds: Grounds): string[] => [
+  ...machinesLines({ node: { run: client, count: 3 } }, grounds),
+  '  # If the copies share files, add disk: shared.',
+];
 
-/** Removes the TODO about configuring the nodes from the head of a scenario, once they have started successfully. */
-export const withoutMachineBlank = (head: string): string =>
-  head
-    .replace(machineBlankHeading, `${clusterHeading}.`)
-    .replace(machineBlankTask, '# In the settings of a node,');
+const machineBlankTask = `# ${questions.nodes} ${blankMark}: write their command, number and settings, and run skerry init again.`;
+
+/** Removes the TODO from the text of `machines`, once the nodes have started successfully. */
+export const withoutMachineBlank = (text: string): string =>
+  text.replace(machineBlankTask, asked(questions.nodes, undefined));
 
 /**
  * Writes a `machines:` section of guesses with a TODO, for when we could not find out how the nodes start.
@@ -87,7 +104,7 @@ export function machineBlankLines(program: NodeCommand | undefined, source: stri
       : positional.length > 0
         ? ` # it reads ${positional.join(', ')}`
         : '';
-  const { run = './server.js', args = [], env = {} } = program === undefined ? {} : entryOf(program);
+  const { run = blankMark, args = [], env = {} } = program === undefined ? {} : entryOf(program);
   const ports = variables.filter((name) => name.endsWith('PORT'));
   const portAt = (index: number) => `{n+${3000 + 100 * Math.max(0, index)}}`;
   const peerPort = portAt(ports.findIndex((name) => words.peerPort.test(name)));
@@ -103,9 +120,8 @@ export function machineBlankLines(program: NodeCommand | undefined, source: stri
   const guessed = variables.flatMap((name) => (guessFor(name) === undefined ? [] : [[name, guessFor(name)]]));
   const others = variables.filter((name) => guessFor(name) === undefined);
   return [
-    machineBlankHeading,
-    `${machineBlankTask} {machine} is its name, {n} its number, and {n+3000} a sum.`,
-    '# {peers} lists the other nodes and {all} all of them, by name or by a pattern: {peers http://{machine}:{n+3000}}.',
+    machineBlankTask,
+    "# {machine} is a node's name, {n} its number, {n+3000} a sum, and {peers localhost:{n+3000}} a list of the others.",
     'machines:',
     '  node:',
     `    run: ${inline(run)}`,
@@ -116,7 +132,7 @@ export function machineBlankLines(program: NodeCommand | undefined, source: stri
 }
 
 function requestEntry(operation: Operations['put'] & { readonly place?: string }): string | object {
-  const { method, path, query, body, json, place, refused, missing, leader } = operation;
+  const { method, path, query, body, json, headers, place, refused, missing, leader } = operation;
   const request = [
     `${method} ${path}${query === undefined ? '' : `?${query}`}`,
     body ?? [],
@@ -125,9 +141,13 @@ function requestEntry(operation: Operations['put'] & { readonly place?: string }
     .flat()
     .join(' ');
   const single = (conditions: typeof refused) => (conditions?.length === 1 ? conditions[0] : conditions);
-  const more = Object.entries({ json, refused: single(refused), leader, missing: single(missing) }).filter(
-    ([, value]) => value !== undefined,
-  );
+  const more = Object.entries({
+    json,
+    headers,
+    refused: single(refused),
+    leader,
+    missing: single(missing),
+  }).filter(([, value]) => value !== undefined);
   return more.length === 0 ? request : { request, ...Object.fromEntries(more) };
 }
 
@@ -135,18 +155,19 @@ const setupLines = (setup: readonly ExampleRequest[]): string[] =>
   setup.length === 0
     ? []
     : [
-        'setup: # from the README',
+        'setup:',
         ...setup.map(({ method, url, body }) => {
           const text = body === null ? '' : ` ${typeof body === 'string' ? body : JSON.stringify(body)}`;
           return `  - ${inline(escapeTemplate(`${method} ${url}${text}`))}`;
         }),
       ];
 
-export const workloadLines = (
+export const requestsLines = (
   { targets, put, get }: Operations,
   setup: readonly ExampleRequest[],
-  successes: readonly Success[],
+  grounds: Grounds,
 ): string[] => [
+  asked(questions.use, grounds),
   'workload:',
   ...indented([
     'model: kv',
@@ -154,15 +175,13 @@ export const workloadLines = (
     ...setupLines(setup),
     'requests:',
     ...indented([...entryLines('put', requestEntry(put)), ...entryLines('get', requestEntry(get))]),
-    ...successLines(successes, [put, get]),
   ]),
 ];
 
 const routesShownMax = 12;
 
-/** Comments with the requests that have succeeded, other than those in use. A status alone does not show that a write has done anything. */
-function successLines(successes: readonly Success[], used: readonly RequestGuess[]): string[] {
-  const others = successes.filter(({ request }) => !used.map(titleOf).includes(titleOf(request)));
+/** Comments with the requests that have succeeded. A status alone does not show that a write has done anything. */
+function successLines(successes: readonly Success[]): string[] {
   const isDoubtful = (success: Success) =>
     JSON.stringify(success.request).includes('{value') && !success.wasReadBack;
   const section = (heading: string, listed: readonly Success[]) =>
@@ -171,39 +190,89 @@ function successLines(successes: readonly Success[], used: readonly RequestGuess
       : [heading, ...listed.map(({ request }) => `#   ${inline(requestEntry(request))}`)];
   return [
     ...section(
-      '# These requests have succeeded, too:',
-      others.filter((success) => !isDoubtful(success)),
+      '# These requests have succeeded:',
+      successes.filter((success) => !isDoubtful(success)),
     ),
     ...section(
       '# These got no error, but may have written nothing, since no request returned their values:',
-      others.filter(isDoubtful),
+      successes.filter(isDoubtful),
     ),
   ];
 }
+
+export const successesOfClients = ({ successes, peerRoutes }: ClusterTrial): Success[] =>
+  successes.filter(({ request }) => !peerRoutes.includes(titleOf(request)));
 
 export const isWriteRequest = ({ request }: Success): boolean =>
   request.method !== 'GET' || JSON.stringify(request).includes('{value');
 
-/** The workload of a commit or a saga, which has no keys to read, and is compared with itself. */
-export function commitWorkloadLines(successes: readonly Success[]): string[] {
-  const requests = successes.flatMap(({ origin, request }, at) => {
+/** The workload that sends these requests as they are, and leaves the verdict to a model that needs no operations. */
+function workloadOfModel(model: string, requests: readonly Success[]) {
+  const entries = requests.map(({ origin, request }, at) => {
     const name = `${request.path.match(/(?<=\/)[a-z][\w-]*/gi)?.at(-1) ?? 'root'}-${at + 1}`;
-    return entryLines(name, requestEntry({ ...request, path: origin + request.path }));
+    return [name, requestEntry({ ...request, path: origin + request.path })] as const;
   });
+  return { model, requests: Object.fromEntries(entries) };
+}
+
+/** A model that a plug-in offers for requests which fit no workload. */
+export interface FallbackModel {
+  readonly model: string;
+  /** Completes the sentence "It …". */
+  readonly does: string;
+  /** Completes the sentence "It cannot judge …". */
+  readonly misses: string;
+}
+
+export const fallbackLines = (
+  { model, misses }: FallbackModel,
+  requests: readonly Success[],
+  setup: readonly ExampleRequest[],
+): string[] => [
+  asked(questions.use, undefined),
+  `# model: ${model} cannot judge ${misses}.`,
+  'workload:',
+  ...indented([
+    `model: ${model}`,
+    ...setupLines(setup),
+    'requests: # Where each needs a new id, write {uuid} in place of a fixed one.',
+    ...indented(
+      Object.entries(workloadOfModel(model, requests).requests).flatMap((entry) => entryLines(...entry)),
+    ),
+  ]),
+];
+
+/** Comments that list the workloads. */
+function choiceLines(fallback: FallbackModel | undefined, successes: readonly Success[]): string[] {
+  const example = { origin: 'http://node1:8080', request: { method: 'POST', path: '/commit' } };
+  const requests = successes.some(isWriteRequest) ? successes : [example];
   return [
-    'workload:',
-    ...indented([
-      'model: self',
-      '# These requests have succeeded. Where each needs a new id, write {uuid} in place of a fixed one.',
-      'requests:',
-      ...indented(requests),
-    ]),
+    ...Object.entries(clientTypes).map(([type, about]) => `#   ${type.padEnd(8)}  ${about}`),
+    ...(fallback === undefined
+      ? []
+      : [
+          `# If none fits, the next line ${fallback.does}. It cannot judge ${fallback.misses}.`,
+          `# workload: ${inline(workloadOfModel(fallback.model, requests))}`,
+        ]),
   ];
 }
 
-/** Writes a placeholder `workload:` section with TODOs, for an HTTP cluster in which we found no put and get requests. */
-export function workloadBlankLines(trial: Partial<ClusterTrial> = {}): string[] {
-  const { origins = [], routes = [], peerRoutes = [], successes = [] } = trial;
+/** The paragraph for a system about whose use only its owner can say anything, such as a commit or a saga. */
+export const typeBlankLines = (
+  fallback: FallbackModel | undefined,
+  successes: readonly Success[],
+): string[] => [
+  `# ${questions.use} ${blankMark}: write the type that fits, and run skerry init again, which writes a client for it.`,
+  ...choiceLines(fallback, successes),
+  `workload: { type: ${blankMark}, run: ${blankMark} }`,
+];
+
+/** The comment that says how to get a client for another workload than the guessed one. */
+export const otherTypesLine = `# For a client of another kind, write workload: { type: ${Object.keys(clientTypes).join('|')}, run: ${blankMark} }, and run skerry init again.`;
+
+/** The paragraph for a cluster that speaks HTTP, and in which no put and get were found. */
+export function requestsBlankLines(trial: ClusterTrial): string[] {
+  const { origins, routes, peerRoutes } = trial;
   const open = routes.filter((route) => !peerRoutes.includes(route)).slice(0, routesShownMax);
   const put: RequestGuess = {
     method: 'PUT',
@@ -211,88 +280,101 @@ export function workloadBlankLines(trial: Partial<ClusterTrial> = {}): string[] 
     json: { value: '{value as string}' },
   };
   return [
+    `# ${questions.use} ${blankMark}: the request that writes {value} to {key}, and the one that reads it, with the field of its response after the arrow.`,
+    otherTypesLine,
     'workload:',
     ...indented([
       'model: kv',
-      origins.length > 0
-        ? `target: ${inline(origins)}`
-        : `target: [http://localhost:3001, http://localhost:3002] # ${blankMark}: the addresses of the nodes`,
-      `# ${blankMark}: the request that writes {value} to {key}, and the one that reads it, with the field of its response after the arrow.`,
+      `target: ${inline(origins)}`,
       ...(open.length > 0 ? [`# The nodes have ${open.join(', ')}.`] : []),
       'requests:',
       ...indented([...entryLines('put', requestEntry(put)), `get: GET /${blankMark}/{key} -> value`]),
-      ...successLines(successes, []),
-      '# If there are no keys to read, as in a two-phase commit, write model: self, with the requests and the target that clients use.',
-      '# Do the same for a quorum store that chooses its own ids: capture the id, and add the request that reads it back.',
+      ...successLines(successesOfClients(trial)),
     ]),
   ];
 }
 
-/** @param client the path or the command of the program that each client runs */
-export const clientWorkloadLines = (type: ClientType, client: string): string[] => [
-  `workload: { type: ${type}, run: ${client} }`,
+/** Stands for the workload while the nodes do not start. A later `skerry init` replaces it. */
+export const laterLines = [
+  `# ${questions.use} Once they start, skerry init looks for a put and a get, or writes a client.`,
+  `workload: ${blankMark}`,
 ];
 
-/** The scenario for a library, which `client` calls. Without a database, the copies of that program have to be the machines. */
-export function libraryLines({ subject, type, isGo, machines }: LibrarySubject, client: string): string[] {
-  const hasServers = Object.keys(machines).length > 0;
-  const entries = Object.entries(machines).flatMap(([name, entry]) => entryLines(name, entry));
-  const withoutServers = isGo
-    ? [`# ${blankMark}: the servers that the library talks to.`, `node: { run: ./${blankMark}, count: 3 }`]
-    : ['# If the copies share files, add disk: shared.', `node: { run: ${client}, count: 3 }`];
-  return [
-    `${clusterHeading}: a library of ${subject}.`,
-    'machines:',
-    ...indented(hasServers ? entries : withoutServers),
-    ...(hasServers || isGo ? clientWorkloadLines(type, client) : [`workload: { type: ${type} }`]),
-    ...faultLines('kept'),
-    ...(type === 'mutex' ? [leaseComment] : [`# ${withinComment}`, cacheChecks]),
-  ];
-}
+/**
+ * @param workload its `type`, the `run` of its client if it has one, and its options
+ * @param build the command that builds the client, if skerry does not
+ */
+export const clientLines = (workload: object, grounds: Grounds, build?: string): string[] => [
+  asked(questions.use, grounds),
+  ...(grounds === undefined ? [] : [otherTypesLine]),
+  ...(build === undefined ? [] : [`# After each change of the client, run: ${build}`]),
+  `workload: ${inline(workload)}`,
+];
 
 /** Why a scenario has no crashes. */
 const withoutCrashes = {
-  forgotten: 'The nodes forget their data when they restart',
-  untried: 'The code of the nodes seems to use no files',
+  forgotten: 'a restart of all nodes lost the data',
+  untried: 'the code of the nodes seems to use no files',
 };
 
 /** What becomes of the data when the nodes restart. It is `untried` if no value could be written, and their code uses no files. */
-type Durability = 'kept' | keyof typeof withoutCrashes;
+export type Durability = 'kept' | keyof typeof withoutCrashes;
 
-export const faultLines = (durability: Durability): string[] =>
-  durability === 'kept'
-    ? ['nemesis: {} # all kinds of faults, including crashes and power failures']
-    : [
-        `# ${withoutCrashes[durability]}, so none of them crashes. If they should survive a crash, add kill.`,
-        'nemesis: { faults: [partition, packet, pause] }',
-      ];
+/** What a system promises, as far as the keys `checks` and `nemesis` say that. */
+export interface Promises {
+  /** Undefined for requests that fit no workload. */
+  readonly type: ClientType | undefined;
+  /** For a store: the check that it must pass. */
+  readonly guarantee: string;
+  readonly isCache: boolean;
+  readonly durability: Durability;
+}
 
-const leaseComment =
-  '# If the lock expires, add its lease to the workload, as in lease: 10s. If that belongs to a session, also add session: true.';
-const withinComment = '"within" is how long a cache may still return a value that was overwritten:';
-const cacheChecks = 'checks: [bounded-staleness: { within: 0s, misses: true }, progress]';
+const allFaults = 'nemesis: {} # all kinds of faults, including crashes and power failures';
+const gentleFaults = 'nemesis: { faults: [partition, packet, pause] } # no crashes';
 
-/** The faults, and the guarantees to choose from. */
-export const guaranteeLines = (type: ClientType, durability: Durability): string[] => [
-  ...faultLines(durability),
-  ...(type === 'mutex'
-    ? [leaseComment]
-    : [
-        '# Reads must return the latest write: skerry checks linearizability. If the nodes only guarantee that they agree in the end, use this line:',
-        '# checks: [convergence: { settle: 10s }, progress]',
-        '# For a quorum store, whose reads may disagree until a write is acknowledged, use this one:',
-        '# checks: [bounded-staleness, progress]',
-        `# For a cache, which may miss, use this one. ${withinComment}`,
-        `# ${cacheChecks}`,
-      ]),
+/** The paragraph for promises that the user has stated. */
+export const promiseLines = ({ type, guarantee, isCache, durability }: Promises): string[] => [
+  asked(questions.promise, undefined),
+  ...(type === 'kv' ? [`checks: ${checksFor(guarantee, isCache)}`] : []),
+  durability === 'kept' ? allFaults : gentleFaults,
 ];
 
-/** Whether the text of a workload names a client file, or has a request that is not a TODO placeholder. */
-export const hasOperations = (workload: string): boolean =>
-  /\b(requests|run|type):/.test(workload) && workload.split(`/${blankMark}/`).length < 3;
+/** What is assumed about the promises of each kind of system, and how to correct that. */
+const assumptions: Readonly<Record<Exclude<ClientType, 'kv'>, string>> = {
+  mutex: 'a lock never has two holders. If it expires, add its lease to the workload, as in lease: 10s',
+  transfer: 'a transfer takes effect on both accounts or on neither',
+  txn: 'transactions have the isolation that the workload names',
+  book: 'a booking takes all of its items or none',
+};
 
-/** Whether lines are still as `guaranteeLines` has written them. */
-export const isAsWritten = (lines: readonly string[]): boolean =>
-  (['kept', 'forgotten', 'untried'] as const).some(
-    (durability) => guaranteeLines('kv', durability).join() === lines.join(),
+/** The paragraph for a system whose owner has not said what it promises. */
+export function assumedPromiseLines({ type, isCache, durability }: Omit<Promises, 'guarantee'>): string[] {
+  const ofStore = [
+    asked(questions.promise, 'nobody has said, so skerry run shows which guarantees hold'),
+    isCache
+      ? '# The README speaks of a cache, so any read may miss. If yours must not, delete the option.'
+      : `# If you know, name it, as in ${checksFor('linearizable', false)}. For a cache, write ${checksFor(unknownGuarantee, true)}.`,
+    `checks: ${checksFor(unknownGuarantee, isCache)}`,
+  ];
+  return [
+    ...(type === 'kv' ? ofStore : [asked(questions.promise, type && assumptions[type])]),
+    ...(durability === 'kept'
+      ? [
+          `# ${guessMark}: the nodes must survive crashes. If not, write nemesis: { faults: [partition, packet, pause] }.`,
+          allFaults,
+        ]
+      : [
+          `# ${guessMark}: ${withoutCrashes[durability]}, so they never crash. If they must survive that, write nemesis: {}.`,
+          gentleFaults,
+        ]),
+  ];
+}
+
+/** Whether a text is still as `assumedPromiseLines` has written it, so that nothing is lost if it is replaced. */
+export const isAssumedPromise = (text: string): boolean =>
+  [undefined, ...(Object.keys(clientTypes) as ClientType[])].some((type) =>
+    (['kept', 'forgotten', 'untried'] as const).some((durability) =>
+      [true, false].some((isCache) => assumedPromiseLines({ type, isCache, durability }).join('\n') === text),
+    ),
   );

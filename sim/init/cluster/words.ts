@@ -39,6 +39,8 @@ export const words = {
   /** A line of a README that calls a client, and so comes after all nodes have started. */
   clientCall:
     /^[ \t$>]*(?:curl|\S+-cli|(?:node|npm run|go run|cargo run --bin|python3?(?: -m)?) \S*client\S*)(?: .*)?$/m,
+  /** The name of an image that only brings a language, so that its container runs code of the project. */
+  languageImage: /^(golang|rust|python|gcc|openjdk|eclipse-temurin|amazoncorretto)\b/,
   /** In the code of a launcher. */
   startsPrograms: /\bchild_process\b/,
   /** In the code of a node: how clients call it. */

@@ -19,6 +19,8 @@ export interface ComposeService extends Addressee, ContainerImage {
   readonly dependencies: readonly string[];
   /** Whether another service waits for it to exit. */
   readonly isAwaited: boolean;
+  /** How many containers it starts. */
+  readonly replicas: number;
   /** Whether it is only started on request. */
   readonly hasProfile: boolean;
 }
@@ -89,6 +91,7 @@ function serviceOf(
     ],
     buildFolders: build ? [posix.dirname(dockerfile), joinPath(context, '.')] : [],
     dependencies: Object.keys(awaited),
+    replicas: Number(filled(written.deploy?.replicas ?? written.scale ?? 1)) || 1,
     hasProfile: listOf(written.profiles).length > 0,
   };
 }

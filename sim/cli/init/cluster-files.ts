@@ -1,0 +1,108 @@
+/** The scenario and the client that `skerry init` writes for a cluster. */
+
+import { existsSync, mkdirSync, writeFileSync } from 'node:fs';
+import { dirname } from 'node:path';
+import { parse } from 'yaml';
+import type { ClientProgram, ClientRequest } from '../../init/clients/client-program.ts';
+import { clientFor } from '../../init/clients/clients.ts';
+import type { MachineEntries } from '../../init/cluster/cluster-job.ts';
+import type { Language } from '../../init/cluster/languages.ts';
+import { ScenarioDraft } from '../../init/cluster/scenario-draft.ts';
+import { type ClientType, clientTypes, isAssumedPromise } from '../../init/cluster/scenario-text.ts';
+import { installed, schemaLine } from '../../init/reading/scripts.ts';
+import { joinPath } from '../../platform/paths.ts';
+import { unwritable } from '../../platform/usage-error.ts';
+import { textIn } from '../../programs/commands/files.ts';
+
+/** What a client must know about the system, apart from its workload. */
+export type ClientSubject = Omit<ClientRequest, 'type' | 'scenario'> & { readonly language: Language };
+
+const promiseKeys = ['checks', 'nemesis'];
+
+/** Every change is saved at once, so that an interruption loses no answer. */
+export class ClusterFiles {
+  /** The files that have been written, as the user would name them. */
+  readonly written = new Set<string>();
+  readonly draft: ScenarioDraft;
+  readonly #folder: string;
+  readonly #file: string;
+
+  /**
+   * @param folder the working directory as the user would name it
+   * @param file the scenario in it, which need not exist
+   */
+  constructor(folder: string, file: string) {
+    this.#folder = folder;
+    this.#file = file;
+    const head = installed('skerry/schema.json') === undefined ? '' : schemaLine('.');
+    this.draft = new ScenarioDraft(existsSync(file) ? textIn(file) : head);
+  }
+
+  get machines(): MachineEntries {
+    return parse(this.draft.textOf('machines'))?.machines ?? {};
+  }
+
+  /** Whether the scenario has no promises, or only those that `skerry init` has assumed. */
+  get lacksPromises(): boolean {
+    const text = this.draft.textOf(...promiseKeys);
+    return text === '' || isAssumedPromise(text);
+  }
+
+  setMachines(lines: readonly string[]): void {
+    this.#set(['machines', 'omitted'], lines);
+  }
+
+  setWorkload(lines: readonly string[]): void {
+    this.#set(['workload'], lines);
+  }
+
+  setPromises(lines: readonly string[]): void {
+    this.#set(promiseKeys, lines);
+  }
+
+  /** The client for a workload, without writing it. */
+  clientOf(type: ClientType, { language, ...subject }: ClientSubject): ClientProgram {
+    return clientFor(language, { ...subject, type, scenario: this.#file.replace(/\.ya?ml$/, '') });
+  }
+
+  /** Whether the client does not exist, or is still as it was written for some workload. */
+  isUntouched(subject: ClientSubject): boolean {
+    return (Object.keys(clientTypes) as ClientType[]).some((type) => {
+      const client = this.clientOf(type, subject);
+      const calls = callsFileOf(client);
+      return !existsSync(calls) || client.files[calls]!.trimEnd() === textIn(calls).trimEnd();
+    });
+  }
+
+  /** Writes a client, unless the user has begun to fill it in. */
+  writeClient(type: ClientType, subject: ClientSubject): ClientProgram {
+    const client = this.clientOf(type, subject);
+    if (this.isUntouched(subject))
+      for (const [file, code] of Object.entries(client.files)) this.#write(file, `${code.trimEnd()}\n`);
+    return client;
+  }
+
+  /** A file as the user would name it. */
+  shown(file = this.#file): string {
+    return joinPath(this.#folder, file);
+  }
+
+  #set(keys: readonly string[], lines: readonly string[]): void {
+    this.draft.replace(keys, lines);
+    this.#write(this.#file, this.draft.text);
+  }
+
+  #write(file: string, text: string): void {
+    if (textIn(file) === text) return;
+    try {
+      mkdirSync(dirname(file), { recursive: true });
+      writeFileSync(file, text);
+    } catch (error) {
+      unwritable(file)(error as Error);
+    }
+    this.written.add(this.shown(file));
+  }
+}
+
+/** The file of a client that has the blanks. */
+export const callsFileOf = ({ files }: ClientProgram): string => Object.keys(files)[0]!;

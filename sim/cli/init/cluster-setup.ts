@@ -1,0 +1,183 @@
+/** What `skerry init` does for a cluster, whether or not it can ask anybody. */
+
+import { listed } from '../../../reports/words/faults.ts';
+import type { ClientProgram } from '../../init/clients/client-program.ts';
+import { addressesIn } from '../../init/cluster/addresses.ts';
+import {
+  type ClusterSearch,
+  keepsFiles,
+  machinesOf,
+  servesClientsOverHttp,
+} from '../../init/cluster/cluster.ts';
+import type { ClusterTrial } from '../../init/cluster/cluster-job.ts';
+import type { Library } from '../../init/cluster/library.ts';
+import type { ClusterStart } from '../../init/cluster/nodes.ts';
+import { headlineOfProject, readmeText } from '../../init/cluster/readme.ts';
+import * as text from '../../init/cluster/scenario-text.ts';
+import { words } from '../../init/cluster/words.ts';
+import { omittedLines } from '../../init/reading/omitted.ts';
+import { shellWord } from '../../platform/shell.ts';
+import { ModuleError } from '../../sandbox/modules/module-error.ts';
+import { loadScenario } from '../../sweep/load/load.ts';
+import { defaultScenario } from '../../sweep/load/scenario-files.ts';
+import { tryWorkload } from '../../sweep/runner/trial.ts';
+import type { CommandContext } from '../command.ts';
+import { type ExitCode, exitCodes } from '../exit.ts';
+import { commandPlugins } from '../plugins.ts';
+import { whileShowing } from './activity.ts';
+import { type ClientSubject, ClusterFiles, callsFileOf } from './cluster-files.ts';
+import type { TrialReport, WorkloadResult } from './trial-report.ts';
+
+export interface ClusterPlace {
+  /** The working directory as the user would name it, and the scenario in it. */
+  readonly folder: string;
+  readonly file: string;
+  /** A Compose file, a script or a command that the user has named. */
+  readonly named?: string | undefined;
+}
+
+/** The trial of a finished scenario gets as much work as the whole search for its requests. */
+const trialEventsMax = 120_000;
+
+export const fallbackModel = commandPlugins.map((plugin) => plugin.fallbackModel)[0];
+
+/** What the README suggests that the project is. */
+export const seemsToBe = {
+  lock: () => words.lock.test(readmeText()),
+  commit: () => words.commit.test(headlineOfProject()),
+  cache: () => words.cache.test(headlineOfProject()),
+};
+
+export function durabilityOf(trial: ClusterTrial): text.Durability {
+  // An executable without source may keep files, so it gets all faults.
+  if (trial.operations?.isDurable || keepsFiles(trial) || trial.source === '') return 'kept';
+  return trial.operations?.isDurable === false ? 'forgotten' : 'untried';
+}
+
+/** A client for nodes in an unknown language is written in Python, which needs no build. */
+export const subjectOfNodes = (trial: ClusterTrial): ClientSubject => ({
+  language: trial.language ?? 'python',
+  addresses: addressesIn(trial),
+  commands: trial.runs,
+  speaksHttp: servesClientsOverHttp(trial),
+  source: trial.source,
+});
+
+export const subjectOfLibrary = ({
+  language,
+  addresses,
+  specifier,
+}: Omit<Library, 'subject'>): ClientSubject => ({
+  ...{ language, addresses, library: specifier },
+  ...{ commands: [], speaksHttp: false, source: '' },
+});
+
+export class ClusterSetup {
+  readonly place: ClusterPlace;
+  readonly context: CommandContext;
+  readonly search: ClusterSearch;
+  readonly report: TrialReport;
+  readonly files: ClusterFiles;
+
+  constructor(place: ClusterPlace, context: CommandContext, search: ClusterSearch, report: TrialReport) {
+    this.place = place;
+    this.context = context;
+    this.search = search;
+    this.report = report;
+    this.files = new ClusterFiles(place.folder, place.file);
+  }
+
+  /** Shows what skerry is doing until the work is done. */
+  busy<Result>(what: string, work: Promise<Result>): Promise<Result> {
+    return whileShowing(this.context.terminal, what, work);
+  }
+
+  writeNodes(start: ClusterStart, grounds: text.Grounds): void {
+    this.files.setMachines([
+      ...text.machinesLines(machinesOf(start), grounds),
+      ...omittedLines(start.omitted),
+    ]);
+  }
+
+  /** Says what a guessed start leaves out. */
+  explainOmissions({ source, missingFiles, omitted }: ClusterStart): void {
+    for (const file of missingFiles)
+      this.report.caution(`${source} takes variables from ${file}, which does not exist`);
+    for (const { name, reason } of omitted) this.report.caution(`${name} is left out, because ${reason}`);
+  }
+
+  explainPassedOver(): void {
+    for (const [file, reason] of this.search.passedOver)
+      this.report.aside(`${file} is not used, because ${reason}`);
+  }
+
+  /**
+   * Writes a client, and the workload that runs it.
+   * @param workload its `type`, and any options
+   */
+  writeClient(
+    workload: { readonly type: text.ClientType },
+    subject: ClientSubject,
+    grounds: text.Grounds,
+  ): ClientProgram {
+    const { type, ...options } = workload;
+    const client = this.files.writeClient(type, subject);
+    const guessed = subject.addresses.flatMap(({ address, isGuess }) => (isGuess ? address : []));
+    if (guessed.length > 0)
+      this.report.caution(
+        `nothing shows which ports are for clients, so check ${listed(guessed)} in the client`,
+      );
+    // Without servers, the copies of a library are the machines, and skerry calls their functions.
+    const isAlone = subject.library !== undefined && subject.addresses.length === 0;
+    if (isAlone) this.files.setMachines(text.libraryMachinesLines(client.run, grounds));
+    const run = isAlone ? {} : { run: client.run };
+    this.files.setWorkload(text.clientLines({ type, ...run, ...options }, grounds, client.build));
+    return client;
+  }
+
+  /** Tries the scenario as it has been written, first as `skerry run` will, and shows what happened. */
+  async tryWorkload(): Promise<WorkloadResult> {
+    const loading = await loadScenario(this.place.file);
+    if (!loading.ok) return this.report.workload(loading);
+    const { scenario } = loading.loaded;
+    const bounded = { ...scenario, limits: { ...scenario.limits, events: trialEventsMax } };
+    const trying = async () => {
+      await tryWorkload({ ...loading.loaded, scenario: bounded }, {}, this.context.signal);
+      return this.search.tryWorkload();
+    };
+    try {
+      return this.report.workload(await this.busy('trying the workload', trying()));
+    } catch (error) {
+      if (!(error instanceof ModuleError)) throw error;
+      return this.report.workload({ problems: error.problems });
+    }
+  }
+
+  askForCalls(client: ClientProgram): ExitCode {
+    const build = client.build === undefined ? '' : `, build it with ${client.build}`;
+    const file = this.files.shown(callsFileOf(client));
+    return this.ask(`Fill in the calls in ${file}, which are marked ${text.blankMark}${build}`);
+  }
+
+  /** Ends with what the user has to do before `skerry init` can go on. */
+  ask(task: string, code: ExitCode = exitCodes.inconclusive): ExitCode {
+    this.#end(`${task}, then: `, 'init');
+    return code;
+  }
+
+  /** Ends with a scenario that can be run. */
+  recommend(): ExitCode {
+    const hasGuesses = this.files.draft.text.includes(text.guessMark);
+    this.#end(hasGuesses ? `Check the answers that are marked ${text.guessMark}, then: ` : 'Next: ', 'run');
+    return exitCodes.ok;
+  }
+
+  #end(task: string, command: string): void {
+    const { print, palette } = this.context.terminal;
+    const { written } = this.files;
+    const argument = this.files.shown() === defaultScenario ? '' : ` ${shellWord(this.files.shown())}`;
+    print('');
+    const wrote = written.size === 0 ? '' : `Wrote ${listed([...written])}. `;
+    print(`${wrote}${task}${palette.command(`skerry ${command}${argument}`)}`);
+  }
+}

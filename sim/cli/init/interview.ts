@@ -1,0 +1,412 @@
+/** `skerry init` for a cluster in a terminal: it asks its three questions, offers its guesses as defaults, and tries each answer. */
+
+import { ladder, unknownGuarantee } from '../../../scenarios/general/ladder.ts';
+import { isolationLevels } from '../../check/transactions/levels.ts';
+import { parseDuration } from '../../engine/scenario/notation/units.ts';
+import type { RequestGuess } from '../../init/cluster/candidates.ts';
+import { areRunning, commandOf, type Tried } from '../../init/cluster/cluster.ts';
+import type { ClusterTrial } from '../../init/cluster/cluster-job.ts';
+import { libraryOfProject, libraryOfStores, libraryOn } from '../../init/cluster/library.ts';
+import { loneProgram } from '../../init/cluster/lone-program.ts';
+import { type ClusterStart, nodesStartedBy } from '../../init/cluster/nodes.ts';
+import type { Operations, SearchGoal, Success } from '../../init/cluster/operation-finder.ts';
+import type { ExampleRequest } from '../../init/cluster/readme.ts';
+import * as text from '../../init/cluster/scenario-text.ts';
+import { type TypedRequest, typedFormOf, typedRequestIn } from '../../init/cluster/typed-requests.ts';
+import type { ExitCode } from '../exit.ts';
+import type { ClientSubject } from './cluster-files.ts';
+import {
+  type ClusterSetup,
+  durabilityOf,
+  fallbackModel,
+  seemsToBe,
+  subjectOfLibrary,
+  subjectOfNodes,
+} from './cluster-setup.ts';
+import type { Choice, Prompts } from './prompts.ts';
+
+/** The question to ask next, or the result of the command. */
+type Next = 'nodes' | 'use' | ExitCode;
+
+const nodesMax = 9;
+const requestForms = 'Write a method, a path and perhaps a body, or a call of curl.';
+
+export class Interview {
+  readonly #setup: ClusterSetup;
+  readonly #prompts: Prompts;
+  readonly #guesses: readonly ClusterStart[];
+  /** The latest answer to the first question. Undefined for a library, and for machines that were already in the scenario. */
+  #start: ClusterStart | undefined;
+  /** The latest trial in which the nodes have started. Undefined for a library. */
+  #trial: ClusterTrial | undefined;
+  /** The requests that join the nodes. */
+  #joins: readonly ExampleRequest[] = [];
+  #type: text.ClientType | 'other' | undefined;
+
+  /** @param guesses the ways in which the project seems to start its nodes, the likeliest first */
+  constructor(setup: ClusterSetup, prompts: Prompts, guesses: readonly ClusterStart[]) {
+    this.#setup = setup;
+    this.#prompts = prompts;
+    this.#guesses = guesses;
+  }
+
+  /** Only asks how the nodes start if the scenario does not exist yet, or if its machines do not start. */
+  async run(): Promise<ExitCode> {
+    let next: Next = (await this.#startsAsWritten()) ? 'use' : 'nodes';
+    while (typeof next === 'string')
+      next = await (next === 'nodes' ? this.#askForNodes() : this.#askForUse());
+    return next;
+  }
+
+  async #startsAsWritten(): Promise<boolean> {
+    const { machines } = this.#setup.files;
+    if (Object.keys(machines).length === 0 || JSON.stringify(machines).includes(`"${text.blankMark}"`))
+      return false;
+    return libraryOfStores(machines) !== undefined || this.#showNodes(await this.#try('start'));
+  }
+
+  async #askForNodes(): Promise<Next> {
+    const { files } = this.#setup;
+    const library = this.#guesses.length === 0 ? libraryOfProject() : undefined;
+    const answer = await this.#prompts.choose<ClusterStart | 'typed' | 'library'>(
+      text.questions.nodes,
+      [
+        ...this.#guesses.map((guess): Choice<ClusterStart> => [guess, labelOf(guess)]),
+        [
+          'typed',
+          this.#guesses.length > 0 || this.#start ? 'Let me edit the commands' : 'Let me type their commands',
+        ],
+        ['library', 'There are none: this is a library of locks or caches'],
+      ],
+      this.#start ? 'typed' : library && 'library',
+    );
+    if (answer === 'library') return this.#askForStores(library);
+    this.#start = answer === 'typed' ? await this.#askForCommands() : answer;
+    this.#setup.explainOmissions(this.#start);
+    this.#setup.writeNodes(this.#start, undefined);
+    if (files.draft.textOf('workload') === '') files.setWorkload(text.laterLines);
+    if (this.#showNodes(await this.#try('start'))) return 'use';
+    const next = await this.#prompts.choose('The nodes have not started like this. What now?', [
+      ['nodes', 'Change the commands'],
+      ['stop', `Stop, so that I can edit ${files.shown()}`],
+    ] as const);
+    return next === 'nodes' ? next : this.#setup.ask('Write under "machines" how the nodes start');
+  }
+
+  async #askForCommands(): Promise<ClusterStart> {
+    const { nodes = [] } = this.#start ?? this.#guesses[0] ?? {};
+    const { program } = loneProgram(undefined);
+    const count = await this.#prompts.line(
+      'How many nodes are there?',
+      String(nodes.length || 3),
+      (answer) => (/^[1-9]$/.test(answer) ? undefined : `Write a number from 1 to ${nodesMax}.`),
+    );
+    const commands: string[] = [];
+    for (let at = 0; at < Number(count); at += 1) {
+      const known = nodes[at] ?? (at === 0 ? program : undefined);
+      commands.push(
+        await this.#prompts.line(
+          `Which command starts ${nodes[at]?.name ?? `node${at + 1}`}?${at === 0 ? ' It may reach the others on localhost, or by their names.' : ''}`,
+          known ? commandOf(known) : (commands.at(-1) ?? ''),
+          (answer) => (answer === '' ? 'Write it as you would in a shell.' : undefined),
+        ),
+      );
+    }
+    const typed = nodesStartedBy(
+      commands,
+      nodes.map(({ name }) => name),
+    );
+    return {
+      source: 'your commands',
+      nodes: typed.map((node, at) => (nodes[at] && commandOf(nodes[at]) === commands[at] ? nodes[at] : node)),
+      ...{ omitted: [], sharesComputer: true, missingFiles: [] },
+    };
+  }
+
+  async #askForStores(guess: ReturnType<typeof libraryOfProject>): Promise<Next> {
+    const subject = guess?.subject ?? 'locks';
+    const choices: Choice<ReturnType<typeof libraryOn>>[] = [
+      [libraryOn(subject, 'redis', 1), 'One Redis'],
+      [libraryOn(subject, 'redis', 3), 'Three independent Redis servers'],
+      [libraryOn(subject, 'postgres', 1), 'Postgres'],
+    ];
+    const alone = libraryOn(subject, undefined, 0);
+    if (alone.language === 'javascript') choices.push([alone, 'Nothing, or only its other copies']);
+    const isGuessed = ([{ machines }]: (typeof choices)[number]) =>
+      JSON.stringify(machines) === JSON.stringify(guess?.machines);
+    const library = await this.#prompts.choose(
+      'What does it talk to?',
+      choices,
+      choices.find(isGuessed)?.[0],
+    );
+    this.#setup.files.setMachines(text.machinesLines(library.machines, undefined));
+    [this.#start, this.#trial, this.#type] = [undefined, undefined, subject === 'locks' ? 'mutex' : 'kv'];
+    return 'use';
+  }
+
+  async #askForUse(): Promise<Next> {
+    const trial = this.#trial;
+    const speaksHttp = trial !== undefined && trial.origins.length > 0;
+    const types = Object.entries(text.clientTypes) as [text.ClientType, string][];
+    const other: Choice<'other'>[] = speaksHttp && fallbackModel ? [['other', 'None of these']] : [];
+    this.#type = await this.#prompts.choose<text.ClientType | 'other'>(
+      text.questions.use,
+      [...types.map(([type, about]): Choice<text.ClientType> => [type, `They ${about} (${type})`]), ...other],
+      this.#type ?? (seemsToBe.commit() ? 'transfer' : seemsToBe.lock() ? 'mutex' : 'kv'),
+    );
+    if (this.#type === 'other') return this.#askForOtherRequests(trial!);
+    if (this.#type === 'kv' && speaksHttp) return this.#askForPutAndGet();
+    return this.#finishWithClient(this.#type);
+  }
+
+  async #askForPutAndGet(): Promise<Next> {
+    const { report } = this.#setup;
+    const guessed = await this.#try('guess');
+    let known: { readonly put: RequestGuess; readonly get: RequestGuess } | undefined =
+      'operations' in guessed ? guessed.operations : undefined;
+    let operations = known as Operations | undefined;
+    if (operations !== undefined) report.requests(operations, this.#trial!);
+    else report.aside('skerry init could not guess the requests');
+    let answer = await this.#prompts.choose<'keep' | 'typed' | 'join' | 'client' | Next>(
+      'With which requests?',
+      [
+        ...(operations
+          ? [['keep', `${typedFormOf(operations.put)}  and  ${typedFormOf(operations.get)}`] as const]
+          : []),
+        ['typed', 'Let me type them'],
+        ['client', 'They need code, so write a client'],
+      ],
+    );
+    for (;;) {
+      if (answer === 'client') return this.#finishWithClient('kv');
+      if (answer === 'join') await this.#askForJoin();
+      else if (answer === 'typed') known = await this.#askForPair(known);
+      else if (answer !== 'keep') return answer;
+      if (answer !== 'keep') operations = await this.#tryPair(known);
+      if (operations !== undefined)
+        this.#setup.files.setWorkload(text.requestsLines(operations, this.#joins, undefined));
+      const result = operations === undefined ? 'fails' : await this.#setup.tryWorkload();
+      const next = result === 'works' ? 'accept' : await this.#askWhatNow(result);
+      if (next === 'accept') return this.#finishWithRequests('kv');
+      answer = next;
+    }
+  }
+
+  async #askForPair(known?: { readonly put: RequestGuess; readonly get: RequestGuess }) {
+    const ask = async (
+      question: string,
+      earlier: RequestGuess | undefined,
+      example: string,
+      needed: string[],
+    ) => {
+      const initial = earlier && typedFormOf(earlier);
+      const line = await this.#prompts.line(
+        `${question} For example: ${example}`,
+        initial ?? '',
+        (answer) => {
+          const missing = needed.find((name) => !answer.includes(`{${name}`));
+          return typedRequestIn(answer) === undefined
+            ? requestForms
+            : missing && `Write {${missing}} where the ${missing} goes.`;
+        },
+      );
+      return line === initial ? earlier! : typedRequestIn(line)!.request;
+    };
+    return {
+      put: await ask(
+        'Which request writes and replicates a value?',
+        known?.put,
+        'PUT /kv/{key} {"value":"{value}"}',
+        ['key', 'value'],
+      ),
+      get: await ask('Which one reads it?', known?.get, 'GET /kv/{key}', []),
+    };
+  }
+
+  async #tryPair(pair: Exclude<SearchGoal, string> | undefined): Promise<Operations | undefined> {
+    const trial = await this.#try(pair ?? 'guess');
+    if (!areRunning(trial)) this.#setup.report.nodes(trial);
+    else if (trial.operations !== undefined) this.#setup.report.requests(trial.operations, trial);
+    else this.#setup.report.noRequests('the value that was written could not be read back', trial);
+    return 'operations' in trial ? trial.operations : undefined;
+  }
+
+  async #askForOtherRequests(trial: ClusterTrial): Promise<Next> {
+    const { model, does, misses } = fallbackModel!;
+    this.#setup.report.aside(`model: ${model} ${does}. It cannot judge ${misses}.`);
+    let requests: Success[] = [];
+    for (let answer: 'typed' | 'join' = 'typed'; ; ) {
+      if (answer === 'join') await this.#askForJoin();
+      else requests = await this.#askForRequests(trial, requests);
+      this.#setup.files.setWorkload(text.fallbackLines(fallbackModel!, requests, this.#joins));
+      const result = await this.#setup.tryWorkload();
+      const next = result === 'works' ? 'accept' : await this.#askWhatNow(result);
+      if (next === 'accept') return this.#finishWithRequests(undefined);
+      if (next !== 'typed' && next !== 'join') return next === 'client' ? 'use' : next;
+      answer = next;
+    }
+  }
+
+  async #askForRequests(trial: ClusterTrial, earlier: readonly Success[]): Promise<Success[]> {
+    const requests: Success[] = [];
+    for (;;) {
+      const known = earlier[requests.length];
+      const isFirst = requests.length === 0;
+      const line = await this.#prompts.line(
+        isFirst
+          ? `Which request commits? For example: POST ${trial.origins[0]}/commit {"id":"{uuid}"}`
+          : 'Is there another one, such as a read? If not, leave this empty.',
+        known ? typedFormOf({ ...known.request, path: known.origin + known.request.path }) : '',
+        (answer) => (typedRequestIn(answer) || (answer === '' && !isFirst) ? undefined : requestForms),
+      );
+      if (line === '') return requests;
+      requests.push(addressed(typedRequestIn(line)!, trial));
+    }
+  }
+
+  async #askForJoin(): Promise<void> {
+    const line = await this.#prompts.line(
+      `Which request joins a node? For example: POST ${this.#trial!.origins[0]}/join {"id":"node2"}`,
+      '',
+      (answer) => (typedRequestIn(answer) ? undefined : requestForms),
+    );
+    const { origin, request } = addressed(typedRequestIn(line)!, this.#trial!);
+    const { method, path, query, json, body } = request;
+    const url = origin + path + (query === undefined ? '' : `?${query}`);
+    this.#joins = [...this.#joins, { method, url, body: json ?? body ?? null }];
+    const isLast = await this.#prompts.choose('Is that all?', [
+      [true, 'Yes, try it'],
+      [false, 'No, there is another such request'],
+    ]);
+    if (!isLast) await this.#askForJoin();
+  }
+
+  #askWhatNow(result: 'unheard' | 'fails') {
+    return this.#prompts.choose<'typed' | 'join' | 'nodes' | 'client' | 'accept'>(
+      result === 'unheard'
+        ? 'That request does not seem to replicate or commit. What now?'
+        : 'That has not worked. What now?',
+      [
+        ['typed', 'Let me type other requests'],
+        ['join', 'The nodes must first be joined by a request'],
+        ['nodes', 'Change how the nodes start'],
+        ['client', 'Write a client instead'],
+        ...(result === 'unheard'
+          ? [['accept', 'Keep it: the nodes are not meant to pass it on'] as const]
+          : []),
+      ],
+    );
+  }
+
+  async #finishWithRequests(type: 'kv' | undefined): Promise<ExitCode> {
+    await this.#askForPromises(type);
+    return this.#setup.recommend();
+  }
+
+  async #finishWithClient(type: text.ClientType): Promise<ExitCode> {
+    const subject: ClientSubject = this.#trial
+      ? subjectOfNodes(this.#trial)
+      : subjectOfLibrary(libraryOfStores(this.#setup.files.machines)!);
+    const workload = { type, ...(await this.#askForOptions(type)) };
+    const client = this.#setup.writeClient(workload, subject, undefined);
+    await this.#askForPromises(type);
+    return this.#setup.askForCalls(client);
+  }
+
+  /** The promises that a scenario states as options of its workload. */
+  async #askForOptions(type: text.ClientType): Promise<object> {
+    if (type === 'txn') {
+      const levels = isolationLevels.map((level): Choice<string> => [level, level]);
+      return {
+        isolation: await this.#prompts.choose('Which isolation do they promise?', levels, 'serializable'),
+      };
+    }
+    if (type !== 'mutex') return {};
+    const lease = await this.#prompts.line(
+      'After how long does a lock expire, as in 10s? If it never does, leave this empty.',
+      '',
+      (answer) =>
+        answer === '' || parseDuration(answer).ok ? undefined : 'Write a time, such as 10s or 500ms.',
+    );
+    return lease === '' ? { expires: false } : { lease };
+  }
+
+  async #askForPromises(type: text.ClientType | undefined): Promise<void> {
+    const { files } = this.#setup;
+    if (!files.lacksPromises) return;
+    const assumed = {
+      type,
+      isCache: seemsToBe.cache(),
+      durability: this.#trial ? durabilityOf(this.#trial) : 'kept',
+    } as const;
+    files.setPromises(text.assumedPromiseLines(assumed));
+    const yesOrNo = (question: string, initial: boolean) =>
+      this.#prompts.choose(
+        question,
+        [
+          [true, 'Yes'],
+          [false, 'No'],
+        ],
+        initial,
+      );
+    const guarantee =
+      type === 'kv'
+        ? await this.#prompts.choose(text.questions.promise, [
+            [unknownGuarantee, 'I do not know: show me which guarantees hold'],
+            ...ladder
+              .toReversed()
+              .map(({ check, promise }): Choice<string> => [check, `${check}: ${promise}`]),
+          ])
+        : unknownGuarantee;
+    const isCache =
+      type === 'kv' && (await yesOrNo('Is it a cache, in which any read may miss?', assumed.isCache));
+    const survives = await yesOrNo(
+      'Must that hold when nodes crash and restart?',
+      assumed.durability === 'kept',
+    );
+    files.setPromises(
+      text.promiseLines({ type, guarantee, isCache, durability: survives ? 'kept' : 'forgotten' }),
+    );
+  }
+
+  #showNodes(trial: Tried): boolean {
+    this.#setup.report.nodes(trial);
+    return areRunning(trial);
+  }
+
+  /** Tries the nodes. If they need an order, restarts or the README's requests that join them, those become part of the answer. */
+  async #try(goal: SearchGoal): Promise<Tried> {
+    const { search, files } = this.#setup;
+    const what =
+      goal === 'start'
+        ? 'starting the nodes'
+        : goal === 'guess'
+          ? 'looking for a put and a get'
+          : 'trying the requests';
+    const trying = async () => {
+      if (this.#start === undefined || typeof goal === 'object' || this.#joins.length > 0)
+        return search.tryMachines(files.machines, goal, this.#joins);
+      const tried = await search.tryStart(this.#start, goal);
+      [this.#start, this.#joins] = [tried.start, tried.setup];
+      this.#setup.writeNodes(tried.start, undefined);
+      return tried.trial;
+    };
+    const trial = await this.#setup.busy(what, trying());
+    if (areRunning(trial)) this.#trial = trial;
+    return trial;
+  }
+}
+
+const commandsShownMax = 5;
+
+function labelOf({ source, nodes }: ClusterStart): string {
+  const commands = nodes.slice(0, commandsShownMax).map((node) => `  ${node.name}: ${commandOf(node)}`);
+  const more = nodes.length > commandsShownMax ? [`  and ${nodes.length - commandsShownMax} more`] : [];
+  return [`As in ${source}:`, ...commands, ...more].join('\n');
+}
+
+/** Sends a request to the node that listens on its port, or else to the first one. */
+const addressed = ({ request, port }: TypedRequest, { origins }: ClusterTrial): Success => ({
+  request,
+  origin: origins.find((origin) => origin.endsWith(`:${port}`)) ?? origins[0]!,
+});

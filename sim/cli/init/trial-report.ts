@@ -1,0 +1,170 @@
+/** Shows what happened when `skerry init` tried an answer. */
+
+import { virtual } from '../../../reports/numbers.ts';
+import { deathLines, outputLines, refusalLines, startUpLines } from '../../../reports/terminal/unhealthy.ts';
+import { listed } from '../../../reports/words/faults.ts';
+import { reasonText } from '../../../reports/words/reasons.ts';
+import { unsupportedText } from '../../../reports/words/unsupported.ts';
+import { distinctBy } from '../../check/collections.ts';
+import { type Problem, problemLines } from '../../engine/scenario/problem.ts';
+import { titleOf } from '../../http/requests/routes.ts';
+import {
+  hasStarted,
+  keepsFiles,
+  lastingRefusals,
+  type Tried,
+  type Untried,
+} from '../../init/cluster/cluster.ts';
+import type { ClusterTrial, WorkloadTrial } from '../../init/cluster/cluster-job.ts';
+import type { Operations } from '../../init/cluster/operation-finder.ts';
+import { watchUs } from '../../init/cluster/workload-trial.ts';
+import type { Terminal } from '../terminal/terminal.ts';
+
+/** What a trial has shown about a workload. A write is `unheard` if it has succeeded, but no second node has learnt of it. */
+export type WorkloadResult = 'works' | 'unheard' | 'fails';
+
+export class TrialReport {
+  readonly #terminal: Pick<Terminal, 'print' | 'palette'>;
+  readonly #margin: string;
+
+  /** @param margin begins each line, so that it fits between the prompts */
+  constructor(terminal: Pick<Terminal, 'print' | 'palette'>, margin = '') {
+    this.#terminal = terminal;
+    this.#margin = margin;
+  }
+
+  good(line: string): void {
+    this.#print(`${this.#terminal.palette.good('✓')} ${line}`);
+  }
+
+  /** Shows something that the user should look into, and the lines that explain it. */
+  caution(line: string, ...details: readonly string[]): void {
+    this.#print(`${this.#terminal.palette.caution('?')} ${line}`);
+    for (const detail of details) this.#print(`  ${detail}`);
+  }
+
+  aside(line: string): void {
+    this.#print(this.#terminal.palette.faint(`- ${line}`));
+  }
+
+  problems(problems: readonly Problem[]): void {
+    this.#cautions(problems.map(problemLines));
+  }
+
+  /** Says which nodes have started, and what has kept the others from it. */
+  nodes(trial: Tried): void {
+    if ('problems' in trial) this.#untried(trial);
+    else this.#programs(trial);
+  }
+
+  #programs(trial: ClusterTrial): void {
+    const { programs, unsupported, exiting } = trial;
+    for (const { host, listened } of programs.filter(hasStarted)) {
+      const ports = distinctBy(listened.map(({ port }) => String(port)));
+      const noun = ports.length === 1 ? 'port' : 'ports';
+      this.good(ports.length === 0 ? `${host} is running` : `${host} listens on ${noun} ${listed(ports)}`);
+    }
+    // Copies of a program usually fail alike.
+    const unstarted = distinctBy(
+      programs.filter((program) => !hasStarted(program)),
+      ({ stderr }) => stderr.join(),
+    );
+    const explanations = unstarted.map((program) =>
+      startUpLines([program]).map((line, at) =>
+        at === 0 && exiting.includes(program.host) ? `${program.host} exits whenever it is started.` : line,
+      ),
+    );
+    this.#cautions(unsupported ? [[unsupportedText(unsupported), unsupported.instead]] : explanations);
+    const lasting = refusalLines(lastingRefusals(trial)).map((line) => line.trim());
+    if (lasting.length > 0)
+      this.caution(
+        'some connections never succeed:',
+        ...lasting,
+        'A node may be missing, or have another name.',
+      );
+    if (trial.operations !== undefined) return;
+    if (trial.gaveUpUs !== undefined)
+      this.caution(
+        `the nodes are so busy that the trial has stopped after ${virtual(trial.gaveUpUs)} of virtual time`,
+      );
+    this.#cautions([deathLines(programs.filter(hasStarted)).map((line) => line.trim())]);
+  }
+
+  /** Says what a put and a get have done. */
+  requests({ put, get, unsharedWrite, failing, isDurable }: Operations, trial: ClusterTrial): void {
+    this.good(`${titleOf(put)} writes a value, and ${titleOf(get)} reads it back`);
+    if (put.refused ?? get.refused)
+      this.good(
+        `nodes that do not lead refuse requests${(put.leader ?? get.leader) ? ', and name the leader' : ''}`,
+      );
+    if (failing.length > 0)
+      this.caution(
+        `a write through ${listed(failing, 'or')} is neither stored nor refused, even without faults`,
+      );
+    if (unsharedWrite !== undefined)
+      this.caution(
+        `${unsharedWrite.reader} does not return a value that was written through ${unsharedWrite.writer}, even without faults`,
+        'If clients must not use one of them, take it out of "target". If they must choose a node for each key, they need a client.',
+      );
+    const others = trial.peerRoutes.filter((route) => route !== titleOf(put) && route !== titleOf(get));
+    if (others.length > 0) this.aside(`only for peers: ${others.slice(0, 8).join(', ')}`);
+    if (isDurable) this.good('a value survives a restart of all nodes');
+    else if (isDurable === false && keepsFiles(trial))
+      this.caution(
+        'after a restart of all nodes, the latest value cannot be read, although they seem to keep files',
+      );
+    else if (isDurable === false) this.aside('a restart of all nodes loses the data');
+  }
+
+  /** Shows the responses to requests that did not work as a put and a get. */
+  noRequests(heading: string, { answers, programs }: ClusterTrial): void {
+    const responses = Object.entries(answers)
+      .slice(0, 4)
+      .flatMap(([route, all]) =>
+        all.length === 0 ? `${route} got no answer` : all.map((answer) => `${route} answered ${answer}`),
+      );
+    this.caution(heading, ...responses, ...outputLines(programs, ({ host }) => `${host} was running`));
+  }
+
+  workload(trial: WorkloadTrial | Untried): WorkloadResult {
+    if ('problems' in trial) {
+      this.#untried(trial);
+      return 'fails';
+    }
+    const { operations, violations, reasons, gaveUpUs } = trial;
+    const unheard = operations.filter(({ reached }) => reached !== undefined && reached.length < 2);
+    for (const operation of operations) {
+      const { title, hasSucceeded, reached } = operation;
+      if (unheard.includes(operation))
+        this.caution(`${title} succeeded, but no other node heard of it within ${virtual(watchUs)}`);
+      else if (!hasSucceeded) this.caution(`${title} did not succeed`);
+      else this.good(`${title} succeeded${reached ? `, and reached ${listed(reached)}` : ''}`);
+    }
+    if (gaveUpUs !== undefined)
+      this.caution(
+        `the clients or the nodes are so busy that the trial has stopped after ${virtual(gaveUpUs)} of virtual time`,
+        'Check that they pause before they try again.',
+      );
+    const broken = reasons.filter((reason) => reason.type === 'client');
+    this.#cautions(broken.map((reason) => [reasonText(reason), ...reason.output.map((line) => `│ ${line}`)]));
+    this.#cautions(violations.map(({ message }) => [`without any fault, ${message}`]));
+    const hasWorked = operations.some(({ hasSucceeded }) => hasSucceeded);
+    if (!hasWorked || broken.length > 0) return 'fails';
+    return unheard.length > 0 ? 'unheard' : 'works';
+  }
+
+  #untried({ stuck, problems }: Untried): void {
+    if (stuck !== undefined) this.caution(stuck);
+    this.problems(problems);
+  }
+
+  /** Shows the first few texts, each of which is a line and its details. */
+  #cautions(texts: readonly (readonly string[])[]): void {
+    for (const [first, ...details] of texts.slice(0, 3))
+      if (first !== undefined) this.caution(first, ...details);
+  }
+
+  #print(line: string): void {
+    this.#terminal.print(this.#margin + line);
+  }
+}
