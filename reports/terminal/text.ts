@@ -40,6 +40,7 @@ import { coverageLines } from './coverage.ts';
 import { explanationText, formatReplay } from './explanation.ts';
 import { briefExplanationLines, failedChecksText, lockAdviceTexts } from './failure.ts';
 import { findingLines, keepLine } from './findings.ts';
+import { guaranteeLines } from './guarantees.ts';
 import { overviewLines } from './overview.ts';
 import { shrunkText } from './shrunk.ts';
 import { unhealthyLines } from './unhealthy.ts';
@@ -224,6 +225,7 @@ function failed(result: Result, style: Style): string {
   });
   return lines(
     ...blocks,
+    ...guaranteeLines(result, style),
     ...undelivered(result, style),
     ...(style.isExplained ? others(result, style) : []),
     ...formatReasons(result, style),
@@ -283,6 +285,7 @@ function inconclusive(result: Result, style: Style): string {
   return lines(
     `${caution('?')} ${summary(result, style)}`,
     ...result.sweep.reasons.map((reason) => indented(`inconclusive: ${reasonText(reason)}`, style, caution)),
+    ...guaranteeLines(result, style),
     ...undelivered(result, style),
     ...unhealthyLines(
       result.sweep.reasons.length === 1 && result.findings.some(({ isOpen }) => isOpen)

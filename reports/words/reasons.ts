@@ -69,6 +69,8 @@ export function reasonText(reason: RunReason | SweepReason): string {
       return `no machine of the ${reason.idle.length === 1 ? 'role' : 'roles'} ${listed(reason.idle)} took part in any run`;
     case 'idle-fault':
       return idleFaultText(reason.fault);
+    case 'unknown-guarantee':
+      return 'the scenario does not say what the system guarantees. For a verdict, replace its checks with one of these lines';
     case 'no-seeds':
       return 'no seed was run';
     case 'interrupted':

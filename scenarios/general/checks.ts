@@ -16,9 +16,10 @@ import {
 } from '../../sim/check/index.ts';
 import type { Check } from '../../sim/engine/index.ts';
 import { throughout } from '../../sim/engine/scenario/catalogue/check-timing.ts';
+import { allowingMisses, type HistoryCheck } from './misses.ts';
 import { progress } from './progress.ts';
 
-const isLinearizable: Check = {
+const isLinearizable: HistoryCheck = {
   name: 'linearizable',
   about:
     'The servers behave like a single copy of the data: every operation takes effect at one moment between its call and its return.',
@@ -148,7 +149,7 @@ const everywhere = (name: string, about: string): Check => ({
 });
 
 export const generalChecks: readonly Check[] = [
-  isLinearizable,
+  allowingMisses(isLinearizable),
   progress,
   isAvailable,
   recoversGoodput,

@@ -3,11 +3,14 @@ import type { OptionValues } from '../../protocols/options.ts';
 import { testsBound } from '../../sim/check/consistency/staleness.ts';
 import { checkers, type History, inconclusive, kv, type Verdict } from '../../sim/check/index.ts';
 import { showUs } from '../../sim/check/plain.ts';
-import type { Check } from '../../sim/engine/index.ts';
+import type { Check, Workload } from '../../sim/engine/index.ts';
 import { throughout } from '../../sim/engine/scenario/catalogue/check-timing.ts';
 import { convergenceOfRuns, hasRead, readsAndWritesIn } from './convergence.ts';
+import { allowingMisses, type HistoryCheck } from './misses.ts';
 
-type HistoryCheck = Extract<Check, { judge: unknown }>;
+/** A read of siblings returns several values. */
+export const fitsStores = ({ name, operations = [] }: Workload): boolean =>
+  name !== 'siblings' && operations.every((f) => f === 'invalidate' || Object.hasOwn(kv.vocabulary, f));
 
 /** What some models require of a run, beyond a consistent history. */
 const refinements: Readonly<Record<string, (check: HistoryCheck) => HistoryCheck>> = {
@@ -34,10 +37,7 @@ export const consistencyChecks: readonly Check[] = [...checkers.values()]
         Object.entries(options).flatMap(([key, option]) => (option.type === 'json' ? [] : [[key, option]])),
       ),
       timing: throughout,
-      // A read of siblings returns several values.
-      fits: ({ name: workload, operations = [] }) =>
-        workload !== 'siblings' &&
-        operations.every((f) => f === 'invalidate' || Object.hasOwn(kv.vocabulary, f)),
+      fits: fitsStores,
       judge({ history, isScripted = false, workloadOptions = {} }, values) {
         const operations = readsAndWritesIn(history);
         if (!isScripted && !operations.some(hasRead)) return inconclusive('no read succeeded');
@@ -53,7 +53,8 @@ export const consistencyChecks: readonly Check[] = [...checkers.values()]
       },
     }),
   )
-  .map((check) => refinements[check.name]?.(check) ?? check);
+  .map((check) => refinements[check.name]?.(check) ?? check)
+  .map((check) => (check.options?.misses ? check : allowingMisses(check)));
 
 /** A run cannot pass `bounded-staleness` if it ends before any value can be too old. */
 function unlessTooShort(verdict: Verdict, history: History, { within, k }: OptionValues): Verdict {

@@ -6,6 +6,7 @@ import { generalChecks } from './checks.ts';
 import { consistencyChecks } from './consistency.ts';
 import { fieldChecks } from './fields.ts';
 import { fewValues, kv } from './kv.ts';
+import { unknownGuarantee } from './ladder.ts';
 import { freshAtRest, outdated, writesKept } from './outdated.ts';
 import { allOrNothing, promisesKept } from './promises-kept.ts';
 
@@ -18,6 +19,7 @@ export const checks = [
   promisesKept,
   allOrNothing,
   ...consistencyChecks,
+  unknownGuarantee,
   changesConfirmed,
   outdated,
   writesKept,

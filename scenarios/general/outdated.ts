@@ -82,7 +82,7 @@ export const writesKept: Check = {
   about: 'The last read of each key misses no acknowledged write, unless another write may have replaced it.',
   kind: 'history',
   options: { settle: { ...settleOption, default: 2000 } },
-  fits: ({ name }) => name === 'kv' || name === 'versioned-kv',
+  fits: ({ name, model }) => model === 'kv' || name === 'versioned-kv',
   ...ofQuietReads(({ f }) => f === 'get', lastWritesKept),
 };
 

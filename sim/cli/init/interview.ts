@@ -1,6 +1,6 @@
 /** `skerry init` for a cluster in a terminal: it asks its three questions, offers its guesses as defaults, and tries each answer. */
 
-import { ladder, unknownGuarantee } from '../../../scenarios/general/ladder.ts';
+import { ladderOf, type Rung } from '../../../scenarios/general/ladder.ts';
 import { isolationLevels } from '../../check/transactions/levels.ts';
 import { parseDuration } from '../../engine/scenario/notation/units.ts';
 import type { RequestGuess } from '../../init/cluster/candidates.ts';
@@ -9,10 +9,10 @@ import type { ClusterTrial } from '../../init/cluster/cluster-job.ts';
 import { libraryOfProject, libraryOfStores, libraryOn } from '../../init/cluster/library.ts';
 import { loneProgram } from '../../init/cluster/lone-program.ts';
 import { type ClusterStart, nodesStartedBy } from '../../init/cluster/nodes.ts';
-import type { Operations, SearchGoal, Success } from '../../init/cluster/operation-finder.ts';
+import type { Operations, PutAndGet, SearchGoal, Success } from '../../init/cluster/operation-finder.ts';
 import type { ExampleRequest } from '../../init/cluster/readme.ts';
 import * as text from '../../init/cluster/scenario-text.ts';
-import { type TypedRequest, typedFormOf, typedRequestIn } from '../../init/cluster/typed-requests.ts';
+import { typedFormOf } from '../../init/cluster/typed-requests.ts';
 import type { ExitCode } from '../exit.ts';
 import type { ClientSubject } from './cluster-files.ts';
 import {
@@ -24,12 +24,18 @@ import {
   subjectOfNodes,
 } from './cluster-setup.ts';
 import type { Choice, Prompts } from './prompts.ts';
+import { askForJoins, askForPutAndGet, askForRequests } from './request-questions.ts';
+import type { WorkloadResult } from './trial-report.ts';
 
-/** The question to ask next, or the result of the command. */
-type Next = 'nodes' | 'use' | ExitCode;
+type Step = () => Promise<ExitCode>;
+
+/** How to go on after requests have not worked: by asking for others, or by trying them again. */
+interface Repairs {
+  readonly retype: Step;
+  readonly retry: Step;
+}
 
 const nodesMax = 9;
-const requestForms = 'Write a method, a path and perhaps a body, or a call of curl.';
 
 export class Interview {
   readonly #setup: ClusterSetup;
@@ -52,10 +58,7 @@ export class Interview {
 
   /** Only asks how the nodes start if the scenario does not exist yet, or if its machines do not start. */
   async run(): Promise<ExitCode> {
-    let next: Next = (await this.#startsAsWritten()) ? 'use' : 'nodes';
-    while (typeof next === 'string')
-      next = await (next === 'nodes' ? this.#askForNodes() : this.#askForUse());
-    return next;
+    return (await this.#startsAsWritten()) ? this.#askForUse() : this.#askForNodes();
   }
 
   async #startsAsWritten(): Promise<boolean> {
@@ -65,7 +68,7 @@ export class Interview {
     return libraryOfStores(machines) !== undefined || this.#showNodes(await this.#try('start'));
   }
 
-  async #askForNodes(): Promise<Next> {
+  async #askForNodes(): Promise<ExitCode> {
     const { files } = this.#setup;
     const library = this.#guesses.length === 0 ? libraryOfProject() : undefined;
     const answer = await this.#prompts.choose<ClusterStart | 'typed' | 'library'>(
@@ -85,12 +88,14 @@ export class Interview {
     this.#setup.explainOmissions(this.#start);
     this.#setup.writeNodes(this.#start, undefined);
     if (files.draft.textOf('workload') === '') files.setWorkload(text.laterLines);
-    if (this.#showNodes(await this.#try('start'))) return 'use';
+    if (this.#showNodes(await this.#try('start'))) return this.#askForUse();
     const next = await this.#prompts.choose('The nodes have not started like this. What now?', [
       ['nodes', 'Change the commands'],
       ['stop', `Stop, so that I can edit ${files.shown()}`],
     ] as const);
-    return next === 'nodes' ? next : this.#setup.ask('Write under "machines" how the nodes start');
+    return next === 'nodes'
+      ? this.#askForNodes()
+      : this.#setup.ask('Write under "machines" how the nodes start');
   }
 
   async #askForCommands(): Promise<ClusterStart> {
@@ -123,7 +128,7 @@ export class Interview {
     };
   }
 
-  async #askForStores(guess: ReturnType<typeof libraryOfProject>): Promise<Next> {
+  async #askForStores(guess: ReturnType<typeof libraryOfProject>): Promise<ExitCode> {
     const subject = guess?.subject ?? 'locks';
     const choices: Choice<ReturnType<typeof libraryOn>>[] = [
       [libraryOn(subject, 'redis', 1), 'One Redis'],
@@ -141,10 +146,10 @@ export class Interview {
     );
     this.#setup.files.setMachines(text.machinesLines(library.machines, undefined));
     [this.#start, this.#trial, this.#type] = [undefined, undefined, subject === 'locks' ? 'mutex' : 'kv'];
-    return 'use';
+    return this.#askForUse();
   }
 
-  async #askForUse(): Promise<Next> {
+  async #askForUse(): Promise<ExitCode> {
     const trial = this.#trial;
     const speaksHttp = trial !== undefined && trial.origins.length > 0;
     const types = Object.entries(text.clientTypes) as [text.ClientType, string][];
@@ -154,148 +159,87 @@ export class Interview {
       [...types.map(([type, about]): Choice<text.ClientType> => [type, `They ${about} (${type})`]), ...other],
       this.#type ?? (seemsToBe.commit() ? 'transfer' : seemsToBe.lock() ? 'mutex' : 'kv'),
     );
-    if (this.#type === 'other') return this.#askForOtherRequests(trial!);
-    if (this.#type === 'kv' && speaksHttp) return this.#askForPutAndGet();
+    if (this.#type === 'other') return this.#askForOtherRequests([]);
+    if (this.#type === 'kv' && speaksHttp) return this.#offerPutAndGet();
     return this.#finishWithClient(this.#type);
   }
 
-  async #askForPutAndGet(): Promise<Next> {
-    const { report } = this.#setup;
-    const guessed = await this.#try('guess');
-    let known: { readonly put: RequestGuess; readonly get: RequestGuess } | undefined =
-      'operations' in guessed ? guessed.operations : undefined;
-    let operations = known as Operations | undefined;
-    if (operations !== undefined) report.requests(operations, this.#trial!);
-    else report.aside('skerry init could not guess the requests');
-    let answer = await this.#prompts.choose<'keep' | 'typed' | 'join' | 'client' | Next>(
-      'With which requests?',
-      [
-        ...(operations
-          ? [['keep', `${typedFormOf(operations.put)}  and  ${typedFormOf(operations.get)}`] as const]
-          : []),
-        ['typed', 'Let me type them'],
-        ['client', 'They need code, so write a client'],
-      ],
-    );
-    for (;;) {
-      if (answer === 'client') return this.#finishWithClient('kv');
-      if (answer === 'join') await this.#askForJoin();
-      else if (answer === 'typed') known = await this.#askForPair(known);
-      else if (answer !== 'keep') return answer;
-      if (answer !== 'keep') operations = await this.#tryPair(known);
-      if (operations !== undefined)
-        this.#setup.files.setWorkload(text.requestsLines(operations, this.#joins, undefined));
-      const result = operations === undefined ? 'fails' : await this.#setup.tryWorkload();
-      const next = result === 'works' ? 'accept' : await this.#askWhatNow(result);
-      if (next === 'accept') return this.#finishWithRequests('kv');
-      answer = next;
-    }
-  }
-
-  async #askForPair(known?: { readonly put: RequestGuess; readonly get: RequestGuess }) {
-    const ask = async (
-      question: string,
-      earlier: RequestGuess | undefined,
-      example: string,
-      needed: string[],
-    ) => {
-      const initial = earlier && typedFormOf(earlier);
-      const line = await this.#prompts.line(
-        `${question} For example: ${example}`,
-        initial ?? '',
-        (answer) => {
-          const missing = needed.find((name) => !answer.includes(`{${name}`));
-          return typedRequestIn(answer) === undefined
-            ? requestForms
-            : missing && `Write {${missing}} where the ${missing} goes.`;
-        },
-      );
-      return line === initial ? earlier! : typedRequestIn(line)!.request;
-    };
-    return {
-      put: await ask(
-        'Which request writes and replicates a value?',
-        known?.put,
-        'PUT /kv/{key} {"value":"{value}"}',
-        ['key', 'value'],
-      ),
-      get: await ask('Which one reads it?', known?.get, 'GET /kv/{key}', []),
-    };
-  }
-
-  async #tryPair(pair: Exclude<SearchGoal, string> | undefined): Promise<Operations | undefined> {
-    const trial = await this.#try(pair ?? 'guess');
-    if (!areRunning(trial)) this.#setup.report.nodes(trial);
-    else if (trial.operations !== undefined) this.#setup.report.requests(trial.operations, trial);
-    else this.#setup.report.noRequests('the value that was written could not be read back', trial);
-    return 'operations' in trial ? trial.operations : undefined;
-  }
-
-  async #askForOtherRequests(trial: ClusterTrial): Promise<Next> {
-    const { model, does, misses } = fallbackModel!;
-    this.#setup.report.aside(`model: ${model} ${does}. It cannot judge ${misses}.`);
-    let requests: Success[] = [];
-    for (let answer: 'typed' | 'join' = 'typed'; ; ) {
-      if (answer === 'join') await this.#askForJoin();
-      else requests = await this.#askForRequests(trial, requests);
-      this.#setup.files.setWorkload(text.fallbackLines(fallbackModel!, requests, this.#joins));
-      const result = await this.#setup.tryWorkload();
-      const next = result === 'works' ? 'accept' : await this.#askWhatNow(result);
-      if (next === 'accept') return this.#finishWithRequests(undefined);
-      if (next !== 'typed' && next !== 'join') return next === 'client' ? 'use' : next;
-      answer = next;
-    }
-  }
-
-  async #askForRequests(trial: ClusterTrial, earlier: readonly Success[]): Promise<Success[]> {
-    const requests: Success[] = [];
-    for (;;) {
-      const known = earlier[requests.length];
-      const isFirst = requests.length === 0;
-      const line = await this.#prompts.line(
-        isFirst
-          ? `Which request commits? For example: POST ${trial.origins[0]}/commit {"id":"{uuid}"}`
-          : 'Is there another one, such as a read? If not, leave this empty.',
-        known ? typedFormOf({ ...known.request, path: known.origin + known.request.path }) : '',
-        (answer) => (typedRequestIn(answer) || (answer === '' && !isFirst) ? undefined : requestForms),
-      );
-      if (line === '') return requests;
-      requests.push(addressed(typedRequestIn(line)!, trial));
-    }
-  }
-
-  async #askForJoin(): Promise<void> {
-    const line = await this.#prompts.line(
-      `Which request joins a node? For example: POST ${this.#trial!.origins[0]}/join {"id":"node2"}`,
-      '',
-      (answer) => (typedRequestIn(answer) ? undefined : requestForms),
-    );
-    const { origin, request } = addressed(typedRequestIn(line)!, this.#trial!);
-    const { method, path, query, json, body } = request;
-    const url = origin + path + (query === undefined ? '' : `?${query}`);
-    this.#joins = [...this.#joins, { method, url, body: json ?? body ?? null }];
-    const isLast = await this.#prompts.choose('Is that all?', [
-      [true, 'Yes, try it'],
-      [false, 'No, there is another such request'],
+  async #offerPutAndGet(): Promise<ExitCode> {
+    const trial = await this.#try('guess');
+    const operations = areRunning(trial) ? trial.operations : undefined;
+    if (operations !== undefined) this.#setup.report.requests(operations, this.#trial!);
+    else this.#setup.report.aside('skerry init could not guess the requests');
+    const found = operations && `${typedFormOf(operations.put)}, and ${typedFormOf(operations.get)}`;
+    return this.#follow('With which requests?', [
+      ...(found ? [[() => this.#tryOperations(operations), found] as const] : []),
+      [() => this.#askForPutAndGet(operations), 'Let me type them'],
+      [() => this.#finishWithClient('kv'), 'They need code, so write a client'],
     ]);
-    if (!isLast) await this.#askForJoin();
   }
 
-  #askWhatNow(result: 'unheard' | 'fails') {
-    return this.#prompts.choose<'typed' | 'join' | 'nodes' | 'client' | 'accept'>(
-      result === 'unheard'
-        ? 'That request does not seem to replicate or commit. What now?'
-        : 'That has not worked. What now?',
-      [
-        ['typed', 'Let me type other requests'],
-        ['join', 'The nodes must first be joined by a request'],
-        ['nodes', 'Change how the nodes start'],
-        ['client', 'Write a client instead'],
-        ...(result === 'unheard'
-          ? [['accept', 'Keep it: the nodes are not meant to pass it on'] as const]
-          : []),
-      ],
-    );
+  async #askForPutAndGet(earlier: PutAndGet | undefined): Promise<ExitCode> {
+    return this.#tryPutAndGet(await askForPutAndGet(this.#prompts, earlier));
+  }
+
+  async #tryPutAndGet(requests: PutAndGet): Promise<ExitCode> {
+    const { report } = this.#setup;
+    const trial = await this.#try(requests);
+    if (!areRunning(trial)) report.nodes(trial);
+    else if (trial.operations === undefined) report.noRequests('the value could not be read back', trial);
+    else {
+      report.requests(trial.operations, trial);
+      return this.#tryOperations(trial.operations);
+    }
+    return this.#askAgain('fails', 'kv', this.#repairsOf(requests));
+  }
+
+  async #tryOperations(operations: Operations): Promise<ExitCode> {
+    this.#setup.files.setWorkload(text.requestsLines(operations, this.#joins, undefined));
+    const { put, get } = operations;
+    const repairs = this.#repairsOf({ put: plainRequest(put), get: plainRequest(get) });
+    return this.#askAgain(await this.#setup.tryWorkload(), 'kv', repairs);
+  }
+
+  #repairsOf(requests: PutAndGet): Repairs {
+    return { retype: () => this.#askForPutAndGet(requests), retry: () => this.#tryPutAndGet(requests) };
+  }
+
+  async #askForOtherRequests(earlier: readonly Success[]): Promise<ExitCode> {
+    const { model, does, misses } = fallbackModel!;
+    if (earlier.length === 0) this.#setup.report.aside(`model: ${model} ${does}. It cannot judge ${misses}.`);
+    return this.#tryOtherRequests(await askForRequests(this.#prompts, this.#trial!.origins, earlier));
+  }
+
+  async #tryOtherRequests(requests: readonly Success[]): Promise<ExitCode> {
+    this.#setup.files.setWorkload(text.fallbackLines(fallbackModel!, requests, this.#joins));
+    return this.#askAgain(await this.#setup.tryWorkload(), undefined, {
+      retype: () => this.#askForOtherRequests(requests),
+      retry: () => this.#tryOtherRequests(requests),
+    });
+  }
+
+  /** Goes on to the promises if the requests have worked, and otherwise asks what to change. */
+  #askAgain(result: WorkloadResult, type: 'kv' | undefined, { retype, retry }: Repairs): Promise<ExitCode> {
+    const accept = () => this.#finishWithRequests(type);
+    if (result === 'works') return accept();
+    const join = async () => {
+      this.#joins = await askForJoins(this.#prompts, this.#trial!.origins, this.#joins);
+      return retry();
+    };
+    const trouble =
+      result === 'unheard' ? 'That request does not seem to replicate or commit' : 'That has not worked';
+    return this.#follow(`${trouble}. What now?`, [
+      [retype, 'Let me type other requests'],
+      [join, 'The nodes must first be joined by requests'],
+      [() => this.#askForNodes(), 'Change how the nodes start'],
+      [() => this.#askForUse(), 'Choose another workload, or a client'],
+      ...(result === 'unheard' ? [[accept, 'Keep it: the nodes are not meant to pass it on'] as const] : []),
+    ]);
+  }
+
+  /** Asks how to go on, and does that. */
+  async #follow(question: string, choices: readonly Choice<Step>[]): Promise<ExitCode> {
+    return (await this.#prompts.choose(question, choices))();
   }
 
   async #finishWithRequests(type: 'kv' | undefined): Promise<ExitCode> {
@@ -349,17 +293,16 @@ export class Interview {
         ],
         initial,
       );
-    const guarantee =
-      type === 'kv'
-        ? await this.#prompts.choose(text.questions.promise, [
-            [unknownGuarantee, 'I do not know: show me which guarantees hold'],
-            ...ladder
-              .toReversed()
-              .map(({ check, promise }): Choice<string> => [check, `${check}: ${promise}`]),
-          ])
-        : unknownGuarantee;
     const isCache =
       type === 'kv' && (await yesOrNo('Is it a cache, in which any read may miss?', assumed.isCache));
+    const rungs = ladderOf(isCache).map((rung): Choice<Rung> => [rung, `${rung.check}: ${rung.promise}`]);
+    const guarantee =
+      type === 'kv'
+        ? await this.#prompts.choose<Rung | undefined>(text.questions.promise, [
+            [undefined, 'I do not know: show me which guarantees hold'],
+            ...rungs.toReversed(),
+          ])
+        : undefined;
     const survives = await yesOrNo(
       'Must that hold when nodes crash and restart?',
       assumed.durability === 'kept',
@@ -405,8 +348,6 @@ function labelOf({ source, nodes }: ClusterStart): string {
   return [`As in ${source}:`, ...commands, ...more].join('\n');
 }
 
-/** Sends a request to the node that listens on its port, or else to the first one. */
-const addressed = ({ request, port }: TypedRequest, { origins }: ClusterTrial): Success => ({
-  request,
-  origin: origins.find((origin) => origin.endsWith(`:${port}`)) ?? origins[0]!,
-});
+/** A request without what was learnt about its responses. */
+const plainRequest = ({ method, path, query, body, json, headers }: RequestGuess): RequestGuess =>
+  JSON.parse(JSON.stringify({ method, path, query, body, json, headers }));

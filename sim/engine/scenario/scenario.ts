@@ -263,6 +263,10 @@ export type ExpectedReply = 'success' | 'failure' | { readonly ok?: unknown; rea
 /** The `f` of an entry of a script at which the client only wakes up. Checks see its state then, as they do after any other turn. */
 export const idle = '(idle)';
 
+/** Whether a check is judged without being binding. */
+export const isOnlyTried = (check: string, { checks }: Pick<Scenario, 'checks'>): boolean =>
+  checks.some(({ name, triedBy }) => name === check && triedBy !== undefined);
+
 export interface CheckSpec {
   readonly name: string;
   readonly options: OptionValues;
@@ -271,6 +275,8 @@ export interface CheckSpec {
    * long timeouts if it was left out, but must not do so in this case.
    */
   readonly keepsDefault?: true;
+  /** The name of the check that `tries` this one, if the scenario does not list it. It is then judged, but no run fails it. */
+  readonly triedBy?: string;
 }
 
 /** The expected verdict over all seeds. */

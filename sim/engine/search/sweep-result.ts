@@ -11,6 +11,7 @@ import type { UndeliveredMessage } from '../world/machines/undelivered.ts';
 import type { FaultKind } from '../world/spec.ts';
 import type { CheckTotals } from './check-totals.ts';
 import type { Coverage } from './coverage.ts';
+import type { TriedGuarantee } from './guarantees.ts';
 
 /** How far an exhaustive exploration got. */
 export interface Explored {
@@ -52,6 +53,8 @@ export interface Sweep {
   readonly unsentOperations?: readonly string[];
   /** What the protocol does not guarantee, each with the line of a scenario that shows why. */
   readonly notGuaranteed?: Readonly<Record<string, string>>;
+  /** The guarantees that were judged because the scenario does not say which ones its system gives. */
+  readonly guarantees?: readonly TriedGuarantee[];
   /** The protocols of the scenario that are wrong by design. */
   readonly knownBugs?: readonly KnownBadProtocol[];
   /** The number of runs in which each sometimes assertion was true, by name. */
@@ -143,6 +146,8 @@ interface NeverSucceeded {
 
 type EngineReason =
   | { readonly type: 'no-seeds' }
+  /** The scenario does not say what its system guarantees. */
+  | { readonly type: 'unknown-guarantee' }
   /** A signal has stopped the sweep, or the budget has stopped a regression test. */
   | { readonly type: 'interrupted' }
   /** The sweep ran in shards, and the results of the listed ones are missing. Shards count from 1. */

@@ -8,8 +8,10 @@ import { guaranteesIn, knownBugsIn } from '../scenario/guarantees.ts';
 import type { Scenario } from '../scenario/index.ts';
 import { isMaelstromNode, protocolsOf } from '../scenario/machines/spec.ts';
 import { isOpen } from '../scenario/open.ts';
+import { isOnlyTried } from '../scenario/scenario.ts';
 import { hasBrokenClient, hasLostDatabase, mayHideViolation } from '../verdict/reason.ts';
 import { checkTotalsOf } from './check-totals.ts';
+import { triedGuarantees } from './guarantees.ts';
 import type { Searchable } from './method.ts';
 import { methodOf } from './method.ts';
 import { neverJudged, reportedIn, unsentOperations, unusedChecks } from './offers.ts';
@@ -27,6 +29,7 @@ export const hasOnlyWarnings = (scenario: Scenario, { violations }: Outcome): bo
 /**
  * A sweep has failed if any run has, with more than warnings. Otherwise it is inconclusive if:
  * - a run that could hide a violation was not judged, for example because it exceeded a limit;
+ * - its scenario does not say what the system guarantees;
  * - a plug-in knows of something that it has left `untested`;
  * - it has shown that an accepted bug is gone;
  * - too few runs had anything to judge (`haveSeenTooLittle`), or the median run did less than the scenario requires (`busyRunsMin`);
@@ -55,6 +58,7 @@ export function judgeSweep(
   | 'unsentOperations'
   | 'notGuaranteed'
   | 'knownBugs'
+  | 'guarantees'
 > {
   const { scenario } = searched;
   const { isPart = false, areTolerated = false, isInterrupted = false, stale } = facts;
@@ -67,6 +71,7 @@ export function judgeSweep(
   const unsent = unsentOperations(searched, outcomes);
   const { notGuaranteed } = guaranteesIn(scenario, searched.catalogue);
   const knownBugs = knownBugsIn(scenario, searched.catalogue);
+  const guarantees = triedGuarantees(searched, outcomes);
   const ended = outcomes.filter(
     (outcome) => outcome.verdict === 'failed' && !hasOnlyWarnings(scenario, outcome),
   );
@@ -86,6 +91,7 @@ export function judgeSweep(
           outcomes,
           endedEarly,
         ),
+        ...(guarantees.length > 0 ? [{ type: 'unknown-guarantee' as const }] : []),
         ...(stale === undefined ? [] : [{ type: 'stale-acceptance' as const, ...stale }]),
       ];
   const verdict = failed.length > 0 ? 'failed' : inconclusive.length > 0 ? 'inconclusive' : 'passed';
@@ -105,6 +111,7 @@ export function judgeSweep(
     ...(unsent.length > 0 && { unsentOperations: unsent }),
     ...(notGuaranteed && { notGuaranteed }),
     ...(knownBugs.length > 0 && { knownBugs }),
+    ...(guarantees.length > 0 && { guarantees }),
   };
 }
 
@@ -131,7 +138,8 @@ export function lacksEvidence(
           'idle-roles',
           'ended-at-finding',
         ].includes(type);
-  return verdict === 'inconclusive' && reasons.every(mayBeChance);
+  const open = reasons.filter(({ type }) => type !== 'unknown-guarantee');
+  return verdict === 'inconclusive' && open.length > 0 && open.every(mayBeChance);
 }
 
 /** Runs that end at an accepted finding have no chance to show much. If most did, that is why the sweep has shown too little. */
@@ -200,7 +208,7 @@ function inconclusiveReasons(
     ...notShown,
     ...(notShown.length > 0 || seeds === 1 || scenario.regression !== undefined
       ? []
-      : [...neverDecided(checks), ...withoutSubject(scenario, checks)]),
+      : [...neverDecided(scenario, checks), ...withoutSubject(scenario, checks)]),
     ...(notShown.length > 0 || seeds === 1 ? [] : neverJudged(searched, outcomes)),
     ...(['operations', 'overlapping', 'faults'] as const)
       .filter(
@@ -260,9 +268,9 @@ function withoutFindings(outcome: Outcome): Outcome {
 }
 
 /** The checks that were undecided in some runs, and decided in none. */
-const neverDecided = (totals: Sweep['checks']): SweepReason[] =>
+const neverDecided = (scenario: Scenario, totals: Sweep['checks']): SweepReason[] =>
   Object.entries(totals).flatMap(([check, { seeds }]) =>
-    seeds.undecided && !(seeds.held ?? seeds.violated ?? seeds.exempt)
+    seeds.undecided && !(seeds.held ?? seeds.violated ?? seeds.exempt) && !isOnlyTried(check, scenario)
       ? { type: 'never-decided', check }
       : [],
   );

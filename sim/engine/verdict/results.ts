@@ -4,13 +4,14 @@ import { isWarning, type Violation } from '../../check/verdict.ts';
 import { invariant } from '../kernel/invariant.ts';
 import { mayHideViolation, type RunReason } from './reason.ts';
 
-/** The exemptions for a violation. `exemptions.ts` says when each applies. */
+/** The exemptions for a violation. `exemptions.ts` says when each applies, except for `not promised`; see `notPromised`. */
 export type RunExemption =
   | 'lost lease'
   | 'late expiry'
   | 'overruled write'
   | 'crashed holder'
-  | 'damaged disk';
+  | 'damaged disk'
+  | 'not promised';
 
 /** What a run has shown about one check. `unjudged` counts what it has left out, by the reasons in `exemptions.ts`. */
 export type CheckResult = CheckFinding & { readonly unjudged?: Readonly<Record<string, number>> };
@@ -42,6 +43,9 @@ export interface ResultEntry {
 export type NamedEntry = readonly [check: string, entry: ResultEntry];
 
 export const noSubject: ResultEntry = { result: { is: 'no-subject' }, violations: [] };
+
+/** The entry for a violation of a check that is only tried; see `CheckSpec.triedBy`. */
+export const notPromised: ResultEntry = { result: { is: 'exempt', by: 'not promised' }, violations: [] };
 
 export const undecided = (why: RunReason): ResultEntry => ({
   result: { is: 'undecided', why },
@@ -89,6 +93,8 @@ function weightOf(result: CheckResult): (typeof weights)[number] {
     case 'held':
       return 'judged';
     case 'exempt':
+      // A broken guarantee stays broken, whatever a later stage cannot decide.
+      if (result.by === 'not promised') return 'error';
       return result.isWarning ? 'warning' : 'exempt';
     case 'violated':
       return result.isWarning ? 'warning' : 'error';

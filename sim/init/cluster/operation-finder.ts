@@ -35,7 +35,12 @@ export interface OperationSearch extends Omit<Clues, 'routes'> {
 }
 
 /** Whether to only watch the nodes start, to guess a put and a get, or to try the two that the user has named. */
-export type SearchGoal = 'start' | 'guess' | { readonly put: RequestGuess; readonly get: RequestGuess };
+export type SearchGoal = 'start' | 'guess' | PutAndGet;
+
+export interface PutAndGet {
+  readonly put: RequestGuess;
+  readonly get: RequestGuess;
+}
 
 /** A request that has succeeded, and the base URL at which it first did. */
 export interface Success {

@@ -4,7 +4,7 @@
  */
 
 import { stringify } from 'yaml';
-import { checksFor, unknownGuarantee } from '../../../scenarios/general/ladder.ts';
+import { checksFor, ladderOf, type Rung } from '../../../scenarios/general/ladder.ts';
 import { distinctBy } from '../../check/collections.ts';
 import { titleOf } from '../../http/requests/routes.ts';
 import { escapeTemplate } from '../../http/template.ts';
@@ -324,8 +324,8 @@ export type Durability = 'kept' | keyof typeof withoutCrashes;
 export interface Promises {
   /** Undefined for requests that fit no workload. */
   readonly type: ClientType | undefined;
-  /** For a store: the check that it must pass. */
-  readonly guarantee: string;
+  /** For a store: what it guarantees. Undefined if that is unknown. */
+  readonly guarantee: Rung | undefined;
   readonly isCache: boolean;
   readonly durability: Durability;
 }
@@ -354,8 +354,8 @@ export function assumedPromiseLines({ type, isCache, durability }: Omit<Promises
     asked(questions.promise, 'nobody has said, so skerry run shows which guarantees hold'),
     isCache
       ? '# The README speaks of a cache, so any read may miss. If yours must not, delete the option.'
-      : `# If you know, name it, as in ${checksFor('linearizable', false)}. For a cache, write ${checksFor(unknownGuarantee, true)}.`,
-    `checks: ${checksFor(unknownGuarantee, isCache)}`,
+      : `# If you know, name it, as in ${checksFor(ladderOf(false).at(-1), false)}. For a cache, write ${checksFor(undefined, true)}.`,
+    `checks: ${checksFor(undefined, isCache)}`,
   ];
   return [
     ...(type === 'kv' ? ofStore : [asked(questions.promise, type && assumptions[type])]),

@@ -5,10 +5,10 @@ import type { RequestGuess } from './candidates.ts';
 import { curlRequestOf } from './readme.ts';
 import { commandsOf } from './shell-script.ts';
 
-/** A request, and the port that its URL names, if any. */
-export interface TypedRequest {
+/** A request, and the host and port that its URL names, if any. */
+interface TypedRequest {
   readonly request: RequestGuess;
-  readonly port: string | undefined;
+  readonly authority: string | undefined;
 }
 
 /**
@@ -22,7 +22,7 @@ export function typedRequestIn(text: string): TypedRequest | undefined {
     ? curlRequestOf(commandsOf(text, '.')[0]!.words)
     : method !== undefined && { method: method.toUpperCase(), url: url!, body, headers: {} };
   if (!call) return undefined;
-  const [, port, path, query] = /^(?:https?:\/\/[^/:]*(?::(\d+))?)?([^?]*)(?:\?(.*))?$/s.exec(call.url)!;
+  const [, authority, path, query] = /^(?:https?:\/\/([^/]*))?([^?]*)(?:\?(.*))?$/s.exec(call.url)!;
   const content = call.body === undefined ? {} : contentOf(call.body);
   const isForm = /^\w+=/.test(call.body ?? '');
   const { 'content-type': type, ...others } = call.headers as Readonly<Record<string, string>>;
@@ -32,7 +32,7 @@ export function typedRequestIn(text: string): TypedRequest | undefined {
     ...{ method: call.method, path: path || '/', ...(query && { query }), ...content },
     ...(Object.keys(headers).length > 0 && { headers }),
   };
-  return { request, port };
+  return { request, authority };
 }
 
 const formType = 'application/x-www-form-urlencoded';

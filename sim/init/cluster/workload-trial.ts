@@ -6,7 +6,7 @@ import type { Driver } from '../../engine/run/driver.ts';
 import { Clients } from '../../engine/run/drivers/clients.ts';
 import { hasArgument, isGranted } from '../../engine/scenario/slow-start.ts';
 import { neverSettles } from '../../engine/world/machines/incarnation.ts';
-import { hashOf } from '../../engine/world/sockets/bytes.ts';
+import { hashOf, joined } from '../../engine/world/sockets/bytes.ts';
 import { IdleTraffic } from './peer-traffic.ts';
 
 /** What became of one kind of operation. */
@@ -20,6 +20,9 @@ export interface TriedOperation {
    */
   readonly reached?: readonly string[];
 }
+
+/** The body of a datagram, or that of a segment of TCP. */
+type Payload = Uint8Array | Uint8Array[];
 
 /** How long the nodes are watched before the first operation, and at most after a write. */
 export const watchUs = 16_000_000;
@@ -93,9 +96,9 @@ class WatchedClient {
     const [nodes, settledUs] = [world.serverMachines.length, world.nowUs + watchUs / 2];
     world.observers.subscribe({
       arrival: ({ from, to, kind, bytes, body }) => {
-        if (to >= nodes || from === to || !(body instanceof Uint8Array)) return;
+        if (to >= nodes || from === to || body === null) return;
         if (from >= nodes && !mayCallSeveral) return;
-        const packet = { kind: kind.name, bytes, hash: hashOf(body) };
+        const packet = { kind: kind.name, bytes, hash: hashOf(joined([body as Payload].flat())) };
         if (this.#reached === undefined) this.#idle.add(packet, world.nowUs >= settledUs);
         else if (this.#idle.isNews(packet))
           for (const index of from < nodes ? [from, to] : [to]) this.#reached.add(world.names[index]!);

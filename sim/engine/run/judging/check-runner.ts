@@ -92,11 +92,19 @@ export class CheckRunner implements FactReaders {
     return !this.#outlastsInvariants;
   }
 
-  #apply({ name, options }: CheckSpec): void {
+  #apply({ name, options, triedBy }: CheckSpec): void {
     const check = entryOf('check', this.#catalogue.checks, name);
     const source = check.facts && this.facts.sourceOf(check.facts.reader);
     const add = <Kind extends Monitor>(monitor: Kind) => {
-      const applied = { name, options, check, timing: timingOfCheck(check, options), monitor, source };
+      const applied = {
+        name,
+        options,
+        triedBy,
+        check,
+        timing: timingOfCheck(check, options),
+        monitor,
+        source,
+      };
       this.applied.push(applied);
       return applied;
     };

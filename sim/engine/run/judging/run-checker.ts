@@ -12,6 +12,7 @@ import {
   CheckResults,
   isError,
   noSubject,
+  notPromised,
   type ResultEntry,
   undecided,
   violated,
@@ -293,13 +294,14 @@ export class RunChecker {
   }
 
   #exempt(
-    { timing }: Judged,
+    check: Judged,
     violations: readonly Violation[],
     withRightClocks?: readonly Violation[],
   ): ResultEntry {
     const run = this.#run;
     const isDamaged = run.scenario.nemesis?.damage === 'any' && run.faults.counts().disk !== undefined;
     const circumstances = { withRightClocks, isDamaged, ...this.#finished() };
-    return afterExemptions(violations, timing.class, circumstances);
+    const entry = afterExemptions(violations, check.timing.class, circumstances);
+    return 'triedBy' in check && check.triedBy !== undefined && isError(entry.result) ? notPromised : entry;
   }
 }

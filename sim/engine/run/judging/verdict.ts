@@ -7,7 +7,7 @@ import { stallText } from '../../scenario/catalogue/stall.ts';
 import { isCluster } from '../../scenario/cluster.ts';
 import { soleProtocol } from '../../scenario/machines/spec.ts';
 import { progressCheck } from '../../scenario/progress-bound.ts';
-import { hasRandomFaults } from '../../scenario/scenario.ts';
+import { hasRandomFaults, isOnlyTried } from '../../scenario/scenario.ts';
 import type { RunReason } from '../../verdict/reason.ts';
 import { type CheckResult, verdictOf } from '../../verdict/results.ts';
 import type { Run } from '../build.ts';
@@ -41,8 +41,9 @@ export function judge(
   // If a stage after the recovery phase has run into a limit, still judge the safety checks, so that a violation in the history is not
   // lost.
   if (stop.reason === 'limit' && run.ending.begun.length > 1) checker.leave();
-  const entries = checker.close(cut === undefined && !haveEndedRun);
-  const checks = Object.fromEntries([...entries].map(([name, { result }]) => [name, result]));
+  const all = [...checker.close(cut === undefined && !haveEndedRun)];
+  const checks = Object.fromEntries(all.map(([name, { result }]) => [name, result]));
+  const entries = all.filter(([name]) => !isOnlyTried(name, run.scenario));
   const runReasons = cut !== undefined && 'type' in cut ? [cut] : unanswered(run, checks[progressCheck]);
   const unready = cut === undefined && !run.driver.controlsRun && unreadyClientIn(run);
   const verdict = verdictOf(entries, unready ? [unready, ...runReasons] : runReasons, run.scenario);

@@ -47,7 +47,11 @@ export function describeRun(
         ...(run.driving.script && { script: run.driving.script() }),
         ...(steerableTo && { steerableTo }),
         settings: withoutIdleChoices(run.settings, world.programs.linux),
-        checks: run.checks.applied.map(({ name, options }) => ({ name, options })),
+        checks: run.checks.applied.map(({ name, options, triedBy }) => ({
+          name,
+          options,
+          ...(triedBy && { triedBy }),
+        })),
         core: run.recovery.plannedCore,
         phases: run.phases.lengths,
         ending: { ...(readBack !== 'none' && { readBack }), ...(probes !== 'none' && { probes }) },

@@ -47,6 +47,13 @@ interface CheckInfo {
    * value becomes the `holdings` that all those runs end with, joined with a comma and a space, or `nothing` if they have none in common.
    */
   readonly learns?: string;
+  /**
+   * Further checks that are judged without being binding, with their options as a scenario would write them. A sweep says which of them have
+   * held, and cannot pass. Those that the scenario lists itself stay binding, and those that do not fit its workload are left out.
+   */
+  tries?(
+    options: OptionValues,
+  ): readonly { readonly name: string; readonly options: Readonly<Record<string, string | boolean>> }[];
   /** Applies to every run, even if the scenario does not list it. */
   readonly everywhere?: boolean;
   /** Whether the final reads of a cluster of programs go to each of its servers in turn. */

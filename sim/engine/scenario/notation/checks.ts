@@ -85,11 +85,27 @@ class CheckResolver {
       const hint = isList ? `write one list: ${name}: [one, another]` : undefined;
       this.#reject(['checks', index], { code: 'duplicate', name, message, ...(hint && { hint }) });
     }
-    return written.flatMap((check, index) => {
+    const specs = written.flatMap((check, index) => {
       const isBareProgress = check.name === progressCheck && Object.keys(check.options).length === 0;
       const completed = isBareProgress ? { ...check, options: guaranteedProgress } : check;
       return this.#check(completed, index, workload?.checkOptions, workload);
     });
+    return specs.flatMap((spec) => [spec, ...(workload ? this.#triedBy(spec, specs, workload) : [])]);
+  }
+
+  /** The checks that a listed one adds without making them binding. */
+  #triedBy(
+    { name: triedBy, options }: CheckSpec,
+    specs: readonly CheckSpec[],
+    workload: Workload,
+  ): CheckSpec[] {
+    const { checks } = this.#catalogue;
+    return (checks.get(triedBy)?.tries?.(options) ?? [])
+      .filter(
+        ({ name }) => specs.every((spec) => spec.name !== name) && this.#fits(checks.get(name)!, workload),
+      )
+      .flatMap((check) => this.#check(check, 0, undefined))
+      .map((spec) => ({ ...spec, triedBy }));
   }
 
   /**
@@ -270,13 +286,22 @@ class CheckResolver {
     return options;
   }
 
+  #fits(check: Check, workload: Workload): boolean {
+    return !('judge' in check) || (check.fits?.(this.#withOperations(workload)) ?? true);
+  }
+
+  /** A workload that does not list its operations has those of its model. */
+  #withOperations(workload: Workload): Workload {
+    const { vocabulary } = this.#catalogue.models.get(workload.model ?? '') ?? {};
+    const { operations = vocabulary && Object.keys(vocabulary) } = workload;
+    return { ...workload, ...(operations && { operations }) };
+  }
+
   /** Rejects a check that cannot judge the operations of the workload. Returns whether it can. */
   #checkFit(check: Check, workload: Workload, path: Path): boolean {
-    const { checks, models } = this.#catalogue;
-    const { vocabulary } = models.get(workload.model ?? '') ?? {};
-    const { operations = vocabulary && Object.keys(vocabulary) } = workload;
-    const known: Workload = { ...workload, ...(operations && { operations }) };
-    const fits = (other: Check): boolean => !('judge' in other) || (other.fits?.(known) ?? true);
+    const { checks } = this.#catalogue;
+    const known = this.#withOperations(workload);
+    const fits = (other: Check): boolean => this.#fits(other, workload);
     if (fits(check)) return true;
     const others = [...checks.values()].filter(
       (other) => 'judge' in other && !other.everywhere && !other.facts && fits(other),

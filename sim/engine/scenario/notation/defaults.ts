@@ -143,5 +143,5 @@ export const readsBack = (system: SystemDescription): boolean =>
  */
 export const hasPatientBound = (
   { nemesis, machines }: Pick<Sections, 'nemesis' | 'machines'>,
-  catalogue: Catalogue,
+  catalogue: Parameters<typeof isBuiltIn>[1],
 ): boolean => nemesis === undefined || !isBuiltIn({ machines }, catalogue);

@@ -132,15 +132,7 @@ function writeSections(scenario: Scenario, catalogue: Catalogue): WrittenScenari
       lockPauses: scenario.lockPauses === true,
     }),
     ...(vary.length > 0 && { vary: Object.fromEntries(vary) }),
-    checks: scenario.checks.map(
-      (check) =>
-        writeProgress(check, scenario, catalogue) ??
-        writeCheck(
-          check,
-          catalogue.checks.get(check.name),
-          catalogue.workloads.get(scenario.workload.type)?.checkOptions?.[check.name],
-        ),
-    ),
+    checks: writeChecks(scenario, catalogue),
     ...(scenario.invariants && { invariants: scenario.invariants }),
     seeds: [...scenario.seeds],
     expect,
@@ -261,6 +253,31 @@ function writeLink({
 }
 
 /** @param implied the workload's default options for this check, which apply if it is written without any */
+type CheckCatalogue = Pick<Catalogue, 'builtInProtocols' | 'checks' | 'protocols' | 'workloads'>;
+
+/** The checks that another one only tries are left out, since reading the file adds them again. */
+function writeChecks(scenario: Scenario, catalogue: CheckCatalogue): Written<'checks'> {
+  const implied = catalogue.workloads.get(scenario.workload.type)?.checkOptions;
+  return scenario.checks
+    .filter(({ triedBy }) => triedBy === undefined)
+    .map(
+      (check) =>
+        writeProgress(check, scenario, catalogue) ??
+        writeCheck(check, catalogue.checks.get(check.name), implied?.[check.name]),
+    );
+}
+
+/** The value of a scenario's `checks` on one line of YAML, such as `[convergence: { settle: 10s }, progress]`. */
+export function checksText(scenario: Scenario, catalogue: CheckCatalogue): string {
+  const inline = (value: unknown) => stringify(value, { collectionStyle: 'flow', lineWidth: 0 }).trim();
+  const entries = writeChecks(scenario, catalogue).map((check) =>
+    typeof check === 'string'
+      ? check
+      : Object.entries(check).map(([name, options]) => `${name}: ${inline(options)}`),
+  );
+  return `[${entries.join(', ')}]`;
+}
+
 function writeCheck(
   { name, options, keepsDefault }: CheckSpec,
   check: Check | undefined,
@@ -281,7 +298,7 @@ function writeCheck(
 function writeProgress(
   { name, options }: CheckSpec,
   scenario: Scenario,
-  catalogue: Catalogue,
+  catalogue: CheckCatalogue,
 ): Written<'checks'>[number] | undefined {
   if (name !== progressCheck) return undefined;
   const isGuaranteed = configuredParts(scenario, catalogue).some(guaranteedProgressOf);

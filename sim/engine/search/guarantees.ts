@@ -1,0 +1,50 @@
+/** Sums up which guarantees have held in the sweep of a scenario that does not say which of them its system gives. */
+
+import type { Outcome } from '../run/outcome.ts';
+import { checksText } from '../scenario/notation/write.ts';
+import type { CheckSpec } from '../scenario/scenario.ts';
+import type { RunReason } from '../verdict/reason.ts';
+import type { Searchable } from './method.ts';
+
+/** What the runs have shown about a check that was judged without being binding. */
+export interface TriedGuarantee {
+  readonly check: string;
+  /** The value of `checks` that demands it, in YAML. */
+  readonly binding: string;
+  /** The numbers of runs with each result. Runs in which it had nothing to judge are in none of them. */
+  readonly held: number;
+  readonly broken: number;
+  readonly undecided: number;
+  /** The shortest run that has broken it, and the value of `checks` with which that run fails. */
+  readonly counterexample?: { readonly seed: string; readonly checks: string };
+  /** Why the first of the undecided runs is so. */
+  readonly reason?: RunReason;
+}
+
+/** In the order of the scenario's checks. Empty if all of them are binding. */
+export function triedGuarantees(
+  { scenario, catalogue }: Searchable,
+  outcomes: readonly Outcome[],
+): TriedGuarantee[] {
+  const textOf = (checks: readonly CheckSpec[]) => checksText({ ...scenario, checks }, catalogue);
+  return scenario.checks.flatMap(({ triedBy, ...binding }) => {
+    if (triedBy === undefined) return [];
+    const check = binding.name;
+    const withResult = (is: string) => outcomes.filter(({ checks }) => checks[check]?.is === is);
+    const broken = outcomes.filter(
+      ({ checks }) => checks[check]?.is === 'exempt' && checks[check].by === 'not promised',
+    );
+    const undecided = withResult('undecided');
+    const [shortest] = broken.toSorted((left, right) => left.events - right.events);
+    const first = undecided[0]?.checks[check];
+    // The other guarantees stay in the replay, because they decide how long the run waits at its end.
+    const replayed = scenario.checks.map((spec) => (spec.name === check ? binding : spec));
+    return {
+      check,
+      binding: textOf(replayed.filter(({ name }) => name !== triedBy)),
+      ...{ held: withResult('held').length, broken: broken.length, undecided: undecided.length },
+      ...(shortest && { counterexample: { seed: shortest.seed, checks: textOf(replayed) } }),
+      ...(first?.is === 'undecided' && { reason: first.why }),
+    };
+  });
+}
