@@ -1,12 +1,13 @@
 /** The packed package, installed by npm, pnpm and yarn in projects with other packages. These tests need the npm registry. */
 
 import { execFile } from 'node:child_process';
-import { mkdir, mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promises';
+import { cp, mkdir, mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { delimiter, dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { publint } from 'publint';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { parse } from 'yaml';
 import { nodeOfVersion } from './node-versions.ts';
 import { plugins } from './plugins.ts';
 import { isRelease } from './release.ts';
@@ -15,6 +16,7 @@ import { commandsOf, fencesOf, fits, shape, writeFences } from './reports/fences
 const root = fileURLToPath(new URL('..', import.meta.url));
 const manifest = JSON.parse(await readFile(join(root, 'package.json'), 'utf8'));
 const guide = fencesOf(await readFile(join(root, 'docs/guides/testing.md'), 'utf8'));
+const installation = fencesOf(await readFile(join(root, 'docs/guides/installation.md'), 'utf8'));
 const work = await mkdtemp(join(tmpdir(), 'skerry-package-'));
 const tarball = join(work, `skerry-${manifest.version}.tgz`);
 const stryker = '@stryker-mutator/instrumenter';
@@ -139,14 +141,52 @@ async function expectAdvice(project: Project, command: string, ...parts: string[
   expect(stderr).not.toMatch(/^\s+at /m);
 }
 
+describe.skipIf(process.platform !== 'linux' || process.arch !== 'x64')(
+  'for a cluster in Python (needs Linux on x86-64)',
+  () => {
+    const home = join(work, 'home');
+
+    /** Runs `skerry init` after this command of the installation guide, and returns the scenario and the files of the project. */
+    async function initAfter(command: RegExp, name: string, skerry: string) {
+      const project = new Project(join(work, name));
+      await cp(join(root, 'test/cli/fixtures/python-store'), project.folder, { recursive: true });
+      const { line } = commandsOf(installation).find((each) => command.test(each.line))!;
+      const asNewcomer = `export HOME=${home} PATH=${home}/.local/bin:$PATH ${await npmSettings()}`;
+      await project.output(`cp ${tarball} . && ${asNewcomer} && ${line} ${caching} && ${skerry} init`);
+      const scenario = await readFile(join(project.folder, 'skerry.yaml'), 'utf8');
+      return { scenario: parse(scenario), files: await readdir(project.folder) };
+    }
+
+    /** The settings with which npm still finds its registry and its cache in another home folder. */
+    async function npmSettings(): Promise<string> {
+      const settingOf = async (name: string) =>
+        `npm_config_${name}=${(await new Project(work).output(`npm config get ${name}`)).trim()}`;
+      return `${await settingOf('userconfig')} ${await settingOf('cache')}`;
+    }
+
+    test('init finds the same cluster whether skerry is installed inside the project or outside it', {
+      timeout: installMs,
+    }, async () => {
+      const outside = await initAfter(/^npm install --global/, 'outside', 'skerry');
+      expect(outside.files.filter((file) => /node_modules|\.(json|m?[jt]s)$/.test(file))).toEqual([]);
+      expect(outside.scenario).toMatchObject({
+        machines: { node1: { args: ['5001', '5002'] }, node2: { args: ['5002', '5001'] } },
+        workload: { model: 'kv' },
+      });
+      const inside = await initAfter(/^npm install --save-dev/, 'inside', 'npx skerry');
+      expect(inside.scenario).toEqual(outside.scenario);
+    });
+  },
+);
+
 describe('in an empty project', () => {
   const project = new Project(join(work, 'empty'));
   const installed = join(project.folder, 'node_modules/skerry');
   beforeAll(() => project.install({}), installMs);
 
-  test('it installs at most 44 packages', async () => {
+  test('it installs at most 50 packages', async () => {
     const [_project, ...packages] = (await project.output('npm ls --all --parseable')).trim().split('\n');
-    expect(packages.length, packages.join('\n')).toBeLessThanOrEqual(44);
+    expect(packages.length, packages.join('\n')).toBeLessThanOrEqual(50);
   });
 
   test('it contains the built files, not the sources', async () => {

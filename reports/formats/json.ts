@@ -264,6 +264,7 @@ export function jsonSweep(result: Result): JsonSweep {
       'checks',
       'unsentOperations',
       'notGuaranteed',
+      'guarantees',
       'knownBugs',
       'medians',
       'availability',

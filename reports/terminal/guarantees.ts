@@ -32,6 +32,7 @@ export function guaranteeLines(result: Result, style: Style): string[] {
             `  ${indented(`undecided: ${reason.type === 'check' ? reason.text : reasonText(reason)}`, style, faint)}`,
           ];
     }),
+    indented('For a verdict, write the checks of the guarantee that you promise into the scenario.', style),
     indented(triedText(result), style, faint),
     ...thinPassLines(result).map((line) => indented(line, style, style.palette.caution)),
   ];

@@ -225,7 +225,7 @@ function failed(result: Result, style: Style): string {
   });
   return lines(
     ...blocks,
-    ...guaranteeLines(result, style),
+    ...(result.replay === undefined ? guaranteeLines(result, style) : []),
     ...undelivered(result, style),
     ...(style.isExplained ? others(result, style) : []),
     ...formatReasons(result, style),

@@ -70,7 +70,7 @@ export function reasonText(reason: RunReason | SweepReason): string {
     case 'idle-fault':
       return idleFaultText(reason.fault);
     case 'unknown-guarantee':
-      return 'the scenario does not say what the system guarantees. For a verdict, replace its checks with one of these lines';
+      return 'the scenario does not say what the system guarantees';
     case 'no-seeds':
       return 'no seed was run';
     case 'interrupted':

@@ -4,7 +4,6 @@ import { readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { parse } from 'yaml';
-import { clusterHeading } from '../../sim/init/cluster/scenario-text.ts';
 import { fencesOf } from '../reports/fences.ts';
 import { projectsIn, twoScripts } from './cluster-projects.ts';
 import { workplace } from './skerry.ts';
@@ -17,7 +16,7 @@ const [server, script] = fencesOf(
   readFileSync(new URL('../../docs/guides/clusters.md', import.meta.url), 'utf8'),
 ).map(({ body }) => body);
 
-test('the cluster of the guide gets its requests, fails linearizability, and passes with the weaker line', async () => {
+test('the cluster of the guide gets its requests, has no promise, fails linearizability, and passes convergence', async () => {
   const { skerry, run, read, write } = project('guide', { 'server.js': server!, 'start.sh': script! });
   const { code, out } = await skerry('init');
   expect([code, out]).toEqual([0, expect.stringContaining('only for peers: POST /replicate')]);
@@ -34,8 +33,11 @@ test('the cluster of the guide gets its requests, fails linearizability, and pas
       get: 'GET /kv/{key} -> value',
     },
   });
+  expect(read().match(/UNCONFIRMED/g)).toHaveLength(4);
+  expect(parse(read()).checks).toEqual(['unknown-guarantee', 'progress']);
+  write('skerry.yaml', read().replace(/^checks:.*/m, ''));
   expect((await run('--bail', '--no-shrink')).out).toContain('failed the check linearizable');
-  write('skerry.yaml', read().replace('# checks:', 'checks:'));
+  write('skerry.yaml', `checks: [convergence: { settle: 10s }, progress]\n${read()}`);
   const passed = await run('--seeds', '2', '--reporter', 'verbose');
   expect(passed.out).toMatch(
     /^✓[\s\S]*cluster: 3 servers[\s\S]*node1 leads[\s\S]*no failover was tested[\s\S]*2 runs can miss a lot.*\s+.*--seeds 500[\s\S]*localhost: passed on/m,
@@ -163,7 +165,7 @@ test('nodes that are not found leave a blank, and init goes on once that is fill
     'README.md': '# A replicated key-value store',
   });
   const { code, out } = await skerry('init');
-  expect([code, out]).toEqual([2, expect.stringContaining('this looks like a cluster')]);
+  expect([code, out]).toEqual([2, expect.stringContaining('cannot tell how to start the nodes')]);
   write(
     'skerry.yaml',
     read().replace(/env: .*/, "env: { PORT: '{n+3000}', NODES: '{all localhost:{n+3000}}' }"),
@@ -203,7 +205,7 @@ test('a node that exits right after it listens has not started, and one that nee
       createServer().listen(port, () => port === '4001' || connect(leader).on('error', () => {}));`,
   });
   const { out } = await skerry('init');
-  expect(out).toMatch(/✓ a listens.*\n\? b exits[\s\S]*Correct the machines/);
+  expect(out).toMatch(/✓ a listens.*\n\? b exits[\s\S]*how the nodes start/);
   write('skerry.yaml', read().replace("'4002'", "'4002', '4001'"));
   expect((await skerry('init')).out).toMatch(/b calls a[\s\S]*sleep 1[\s\S]*✓ b listens/);
 });
@@ -300,7 +302,8 @@ test('a single lock server gets a client file, and one that cannot be loaded is 
     'README.md': '# A lock server',
     'bin/lockd.js': `import { createServer } from 'node:net'; createServer().listen(4000);`,
   });
-  expect((await skerry('init')).out).toContain('one lock server');
+  await skerry('init');
+  expect(read()).toContain('one lock server');
   expect(parse(read())).toMatchObject({ machines: { server: {} }, workload: { type: 'mutex' } });
   write(
     'skerry.client.mjs',
@@ -347,7 +350,7 @@ test('a script that cannot be followed in a Go project is not run as a service',
     'start.sh': 'touch started; "$(find-binary)" --all',
   });
   rmSync(join(folder, 'opaque/package.json'));
-  expect((await skerry('init', 'start.sh')).out).toContain('start.sh does not seem to start several nodes');
+  expect((await skerry('init', 'start.sh')).out).toContain('cannot tell from start.sh how to start');
   expect(read()).toContain('TODO');
 });
 
@@ -396,10 +399,36 @@ test('the trial of a scenario ends if its clients flood the nodes', async () => 
         socket.write('hello');
       });
       export const get = put;`,
-    'skerry.yaml': `${clusterHeading}\nmachines:\n  n: { run: ./server.js, count: 2 }\nworkload: { type: kv, run: ./client.js }`,
+    'skerry.yaml': `machines:\n  n: { run: ./server.js, count: 2 }\nworkload: { type: kv, run: ./client.js }`,
   });
   const { code, out } = await skerry('init');
   expect([code, out]).toEqual([2, expect.stringContaining('so busy')]);
+});
+
+test('a project that init does not recognise gets blanks and no toy protocol, which only an empty folder gets', async () => {
+  const unknown = project('unknown', { 'store.erl': '' });
+  expect((await unknown.skerry('init')).code).toBe(2);
+  expect(parse(unknown.read()).machines.node.run).toBe('TODO');
+  expect((await unknown.skerry('init')).out).toContain('Fill in the machines');
+  expect((await project('empty', {}).skerry('init')).out).toContain('my-protocol.ts');
+});
+
+test('a commit is asked for its type, and a client that is still blank follows a change of that', async () => {
+  const { skerry, read, write } = project('typed', {
+    'package.json': twoScripts,
+    'README.md': '# Sagas',
+    'server.js': `import { createServer } from 'node:net'; createServer().listen(process.argv[2]);`,
+  });
+  expect((await skerry('init')).out).toMatch(/transfer .*txn .*book /s);
+  write('skerry.yaml', read().replace('type: TODO', 'type: transfer'));
+  await skerry('init');
+  expect(read('skerry.client.mjs')).toContain('function transfer');
+  write('skerry.yaml', read().replace('type: transfer', 'type: book'));
+  await skerry('init');
+  write('skerry.client.mjs', `// Mine\n${read('skerry.client.mjs')}`);
+  write('skerry.yaml', read().replace('type: book', 'type: kv'));
+  await skerry('init');
+  expect(read('skerry.client.mjs')).toMatch(/Mine.*function book/s);
 });
 
 test('a Compose file that is not used is explained', async () => {

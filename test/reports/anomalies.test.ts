@@ -21,7 +21,7 @@ const textOf = (checker: string, check: string, history: Operation[]): string =>
   violationText({ ...violationIn(checkers.get(checker)!.judge(history, {})), check });
 
 test('every built-in check that can be violated has the name of an anomaly, and no other has', () => {
-  const violable = [...catalogue.checks.values()].filter(({ kind }) => kind !== 'sometimes');
+  const violable = [...catalogue.checks.values()].filter(({ kind, tries }) => kind !== 'sometimes' && !tries);
   expect([...checkWords.keys()].sort()).toEqual([...violable.map(({ name }) => name), 'test'].sort());
 });
 

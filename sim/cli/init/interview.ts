@@ -343,8 +343,8 @@ export class Interview {
 const commandsShownMax = 5;
 
 function labelOf({ source, nodes }: ClusterStart): string {
-  const commands = nodes.slice(0, commandsShownMax).map((node) => `  ${node.name}: ${commandOf(node)}`);
-  const more = nodes.length > commandsShownMax ? [`  and ${nodes.length - commandsShownMax} more`] : [];
+  const commands = nodes.slice(0, commandsShownMax).map((node) => `    ${node.name}: ${commandOf(node)}`);
+  const more = nodes.length > commandsShownMax ? [`    and ${nodes.length - commandsShownMax} more`] : [];
   return [`As in ${source}:`, ...commands, ...more].join('\n');
 }
 

@@ -1,12 +1,13 @@
 /** Shows what happened when `skerry init` tried an answer. */
 
 import { virtual } from '../../../reports/numbers.ts';
+import { wrapped } from '../../../reports/style.ts';
 import { deathLines, outputLines, refusalLines, startUpLines } from '../../../reports/terminal/unhealthy.ts';
 import { listed } from '../../../reports/words/faults.ts';
 import { reasonText } from '../../../reports/words/reasons.ts';
 import { unsupportedText } from '../../../reports/words/unsupported.ts';
 import { distinctBy } from '../../check/collections.ts';
-import { type Problem, problemLines } from '../../engine/scenario/problem.ts';
+import { problemLines } from '../../engine/scenario/problem.ts';
 import { titleOf } from '../../http/requests/routes.ts';
 import {
   hasStarted,
@@ -23,32 +24,34 @@ import type { Terminal } from '../terminal/terminal.ts';
 /** What a trial has shown about a workload. A write is `unheard` if it has succeeded, but no second node has learnt of it. */
 export type WorkloadResult = 'works' | 'unheard' | 'fails';
 
+type Screen = Pick<Terminal, 'print' | 'palette' | 'columns'>;
+
+/** The width of the margin, and of the sign with which a line begins. */
+const indentMax = 5;
+
 export class TrialReport {
-  readonly #terminal: Pick<Terminal, 'print' | 'palette'>;
+  readonly #terminal: Screen;
   readonly #margin: string;
 
   /** @param margin begins each line, so that it fits between the prompts */
-  constructor(terminal: Pick<Terminal, 'print' | 'palette'>, margin = '') {
+  constructor(terminal: Screen, margin = '') {
     this.#terminal = terminal;
     this.#margin = margin;
   }
 
   good(line: string): void {
-    this.#print(`${this.#terminal.palette.good('✓')} ${line}`);
+    this.#print(this.#terminal.palette.good('✓'), line);
   }
 
   /** Shows something that the user should look into, and the lines that explain it. */
   caution(line: string, ...details: readonly string[]): void {
-    this.#print(`${this.#terminal.palette.caution('?')} ${line}`);
-    for (const detail of details) this.#print(`  ${detail}`);
+    this.#print(this.#terminal.palette.caution('?'), line);
+    for (const detail of details) this.#print(' ', detail);
   }
 
   aside(line: string): void {
-    this.#print(this.#terminal.palette.faint(`- ${line}`));
-  }
-
-  problems(problems: readonly Problem[]): void {
-    this.#cautions(problems.map(problemLines));
+    const { faint } = this.#terminal.palette;
+    this.#print(faint('-'), line, faint);
   }
 
   /** Says which nodes have started, and what has kept the others from it. */
@@ -155,7 +158,7 @@ export class TrialReport {
 
   #untried({ stuck, problems }: Untried): void {
     if (stuck !== undefined) this.caution(stuck);
-    this.problems(problems);
+    this.#cautions(problems.map(problemLines));
   }
 
   /** Shows the first few texts, each of which is a line and its details. */
@@ -164,7 +167,11 @@ export class TrialReport {
       if (first !== undefined) this.caution(first, ...details);
   }
 
-  #print(line: string): void {
-    this.#terminal.print(this.#margin + line);
+  #print(sign: string, text: string, paint = (plain: string) => plain): void {
+    const { columns, print } = this.#terminal;
+    const [indent = ''] = /^ */.exec(text)!;
+    const lines = wrapped(text.trimStart(), 0, 0, columns && columns - indentMax - indent.length).split('\n');
+    for (const [at, line] of lines.entries())
+      print(`${this.#margin}${at === 0 ? sign : ' '} ${indent}${paint(line)}`);
   }
 }

@@ -101,7 +101,7 @@ export function commandOf(node: Started): string {
   return [...assignments, tool, run, ...node.args.map(shellWord)].flat().join(' ');
 }
 
-export const machinesOf = ({ nodes }: ClusterStart): MachineEntries =>
+export const machinesOf = ({ nodes }: Pick<ClusterStart, 'nodes'>): MachineEntries =>
   Object.fromEntries(nodes.map((node) => [node.name, entryOf(node)]));
 
 export const hasStarted = ({ listened, needsNoPort }: UnhealthyProgram): boolean =>

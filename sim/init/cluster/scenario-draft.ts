@@ -9,7 +9,7 @@ interface Block {
 function blocksOf(lines: readonly string[]): Block[] {
   const keys = lines.flatMap((line, at) => {
     const key = /^(\w+):/.exec(line)?.[1];
-    const from = lines.slice(0, at).findLastIndex((above) => !above.startsWith('#')) + 1;
+    const from = lines.slice(0, at).findLastIndex((above) => !/^#(?! yaml-language-server)/.test(above)) + 1;
     return key === undefined ? [] : { key, from };
   });
   const starts = [{ key: '', from: 0 }, ...keys];

@@ -1,10 +1,10 @@
-/** The ways in which projects in Rust and Python start their nodes. Nothing is built or run. */
+/** The ways in which projects in Rust, Python and Java start their nodes. Nothing is built or run. */
 import { rmSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
 import { machinesOf } from '../../../sim/init/cluster/cluster.ts';
-import { clusterStarts } from '../../../sim/init/cluster/nodes.ts';
+import { languageOfProject } from '../../../sim/init/cluster/languages.ts';
+import { clusterStarts, nodesStartedBy } from '../../../sim/init/cluster/nodes.ts';
 import { isLinuxCommand, ProjectPrograms } from '../../../sim/init/cluster/programs.ts';
-import { rustClient } from '../../../sim/init/cluster/rust-client-text.ts';
 import { machineBlankLines } from '../../../sim/init/cluster/scenario-text.ts';
 import { inProject } from '../projects.ts';
 
@@ -62,11 +62,8 @@ describe('Rust', () => {
   test.each([
     ['a workspace', workspace, 'cargo run -p kv --bin kv'],
     ['a subfolder', crate('kv', 'rust'), 'cargo run --manifest-path rust/Cargo.toml --bin kv'],
-  ])('a package in %s is named, and gets the client', async (_, files, run) => {
+  ])('a package in %s is named', async (_, files, run) => {
     expect((await machinesIn({ ...files, ...readme('./target/debug/kv') }))?.node1).toMatchObject({ run });
-    const request = { type: 'kv', addresses: [], scenario: 'skerry', commands: [run] } as const;
-    const client = await inFolder(files, () => rustClient(request));
-    expect(client?.run).toBe(run.replace('--bin kv', '--example skerry_client'));
   });
 
   test('a Compose file runs the only binary, whatever the image calls it', async () => {
@@ -124,6 +121,63 @@ describe('Python', () => {
     ['a script in a Cargo project', { ...crate('kv'), ...readme('python3 node.py') }],
   ])('%s is no node', async (_, files) => {
     expect(await machinesIn({ ...project, ...files })).toBeUndefined();
+  });
+});
+
+describe('Java', () => {
+  test('the replicas of a Compose service become machines', async () => {
+    const service = {
+      image: 'eclipse-temurin:17',
+      command: 'java -cp out kv.Server 80',
+      deploy: { replicas: 2 },
+    };
+    const node = { run: 'java -cp out kv.Server', args: ['80'] };
+    expect(await machinesIn({ 'compose.yaml': JSON.stringify({ services: { kv: service } }) })).toEqual({
+      kv1: node,
+      kv2: node,
+    });
+  });
+
+  test('a client is no node', async () => {
+    expect(await machinesIn(readme('java -jar kv.jar'))).toHaveProperty('node2.run', 'java -jar kv.jar');
+    expect(await machinesIn(readme('java -cp out KvClient'))).toBeUndefined();
+  });
+});
+
+describe('a Makefile', () => {
+  const startsOf = (...ports: number[]) => ports.map((port) => `\t$(PYTHON) node.py ${port} &\n`).join('');
+  const portsIn = async (targets: string) => {
+    const machines = await machinesIn({ 'node.py': '', Makefile: `PYTHON = python3\n${targets}` });
+    return Object.values(machines ?? {}).flatMap((entry) => (entry as { args: string[] }).args);
+  };
+
+  test('has a node in each target, but none in its tests', async () => {
+    expect(await portsIn(`a:\n${startsOf(1)}\nb:\n${startsOf(2)}e2e-test:\n${startsOf(3, 4, 5)}`)).toEqual([
+      '1',
+      '2',
+    ]);
+  });
+
+  test('with a target for the whole cluster gets no further node from another target', async () => {
+    expect(await portsIn(`alone:\n${startsOf(9)}up: build\n${startsOf(1, 2)}`)).toEqual(['1', '2']);
+  });
+});
+
+test('the package.json that installs skerry hides neither the nodes nor the language', async () => {
+  const files = { 'node.py': '', 'start.sh': 'python3 node.py 1 &\npython3 node.py 2' };
+  const installed = { ...files, 'package.json': '{ "devDependencies": { "skerry": "file:skerry.tgz" } }' };
+  expect(await machinesIn(installed)).toEqual(await machinesIn(files));
+  expect(await machinesIn(installed)).toHaveProperty('node2');
+  expect(await inFolder(installed, languageOfProject)).toBe('python');
+});
+
+test('typed commands run as they are, unless they name a binary that has yet to be built', async () => {
+  const commands = ["A='x y' ./kvd --id n1 &", './target/debug/kv --id n2', 'sleep 1 && ./kvd'];
+  const nodes = await inFolder({ ...crate('kv'), kvd: '' }, () => nodesStartedBy(commands, []));
+  expect(machinesOf({ nodes })).toEqual({
+    n1: { run: './kvd --id n1', env: { A: 'x y' } },
+    n2: { run: 'cargo run --bin kv', args: ['--id', 'n2'] },
+    node3: { run: 'sleep 1 && ./kvd' },
   });
 });
 

@@ -16,8 +16,8 @@ test('nodes whose packages are not installed are not taken for an application', 
   expect([code, error]).toEqual([64, expect.stringMatching(/no-such-package[\s\S]*npm install/)]);
 });
 
-test('a commit gets the requests that have succeeded, and is compared with itself', async () => {
-  const { skerry, read } = project('commit', {
+test('a commit is offered a comparison with itself, with the requests that have succeeded', async () => {
+  const { skerry, read, write } = project('commit', {
     'package.json': twoScripts,
     'README.md': `# Two-phase commit\ncurl localhost:4001/commit -d '{"amount":5}'\ncurl localhost:4001/nonsense -d '{}'`,
     'server.js': `import { createServer } from 'node:http';
@@ -28,7 +28,15 @@ test('a commit gets the requests that have succeeded, and is compared with itsel
         response.end('done');
       }).listen(port);`,
   });
-  expect((await skerry('init')).code).toBe(0);
+  expect((await skerry('init')).out).toMatch(/model: self .* cannot judge/);
+  write(
+    'skerry.yaml',
+    read()
+      .replace(/^workload:.*/m, '')
+      .replace('# workload:', 'workload:'),
+  );
+  const { code, out } = await skerry('init');
+  expect([code, out]).toEqual([0, expect.stringContaining('reached a and b')]);
   expect(Object.values(parse(read()).workload.requests)).toEqual([
     { request: expect.stringMatching(/^POST http:.*:4001\/commit$/), json: { amount: 5 } },
   ]);

@@ -1,0 +1,20 @@
+import { expect, test } from 'vitest';
+import { workloadOfCluster } from '../../../sim/init/cluster/written-scenario.ts';
+import { inProject } from '../projects.ts';
+
+const nodes = 'machines: { a: ./a.js, b: ./a.js }';
+
+test.each([
+  [`${nodes}\nworkload: { model: kv }`, 'blank'],
+  [`${nodes}\nworkload: { model: kv, requests: { get: 'GET /TODO/{key}' } }`, 'blank'],
+  [`# How do the nodes start?\n${nodes}\nworkload: { type: TODO, run: TODO }`, 'blank'],
+  ["machines: { a: { run: ./a.js, count: 3, args: ['{peers}'] } }", 'blank'],
+  [`${nodes}\nworkload: { model: kv, requests: { get: 'GET /{key}' } }`, 'requests'],
+  [`${nodes}\nworkload: { type: transfer, run: TODO }`, 'client'],
+  [`${nodes}\nworkload: { type: mutex }`, 'functions'],
+  [nodes, undefined],
+  [`${nodes}\nworkload: { model: self, requests: { list: GET / } }`, undefined],
+  ['protocol: raft', undefined],
+])('the workload of %j is %s', async (text, expected) => {
+  expect(await inProject({}, () => workloadOfCluster(text)?.is)).toBe(expected);
+});
