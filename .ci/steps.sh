@@ -69,7 +69,7 @@ install_packages() {
 }
 # In CI, a skipped test is a failure, so these install all that any test needs.
 install_from_debian() {
-  install_packages chromium-headless-shell redis-server postgresql gcc g++ libc6-dev iproute2 python3
+  install_packages chromium-headless-shell redis-server postgresql gcc g++ libc6-dev iproute2 python3 default-jdk-headless
 }
 install_from_npm() {
   { npm ci --ignore-scripts --loglevel error --prefix scenarios/packages && npm run generate --prefix scenarios/packages; } &

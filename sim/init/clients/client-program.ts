@@ -1,4 +1,6 @@
-/** A client that `skerry init` writes in the language of the project. It speaks the lines of `docs/reference/clients.md`. */
+/** A client that `skerry init` writes in the language of the project: a file with blanks, and a runtime that calls its functions. */
+import { readFileSync } from 'node:fs';
+import { packageRoot } from '../../platform/installation.ts';
 import type { ServerAddress } from '../cluster/addresses.ts';
 import type { ClientType } from '../cluster/scenario-text.ts';
 
@@ -18,28 +20,25 @@ export interface ClientRequest {
 }
 
 export interface ClientProgram {
-  /** What `workload.run` says. */
+  /** What `workload.run` says. It includes any step that compiles the client, and may need quotes in YAML. */
   readonly run: string;
-  /** The texts by their paths. The first has the blanks, and a call that reaches one ends the client, so that the run is inconclusive. */
+  /** The texts by their paths. The first has the blanks, and a call that reaches one makes the run inconclusive. */
   readonly files: Readonly<Record<string, string>>;
 }
 
 /** Undefined if the project has no place for a client in this language. */
 export type ClientWriter = (request: ClientRequest) => ClientProgram | undefined;
 
-/**
- * The comment at the top of the file with the blanks.
- * @param mark what begins a comment
- * @param refusal how a call says that it was refused
- */
-export const clientHeading = (mark: string, refusal: string): string =>
-  `${mark} Each client of the scenario runs this program, and skerry chooses the server for each call. Calls may overlap.
-${mark} After an error, the outcome of a call is unknown. If the server has certainly done nothing, for example because it
-${mark} does not lead, ${refusal}. Never exit, even if no server can be reached.`;
+/** The text of a file in `runtimes`. */
+export const runtimeText = (name: string): string =>
+  readFileSync(new URL(`sim/init/clients/runtimes/${name}`, packageRoot), 'utf8').trimEnd();
 
-export const serversComment =
-  'The servers that skerry may choose. Delete any that take no calls from clients.';
-export const linesComment =
-  'Reads calls from skerry, and prints their outcomes. docs/reference/clients.md in the package skerry describes these lines.';
-export const lossComment =
-  'Set this if acquire calls lost. skerry then requires that every holder whose lease has run out is told in time.';
+/** Joins the parts of a file with empty lines between them. */
+export const paragraphs = (...parts: readonly (string | readonly string[])[]): string =>
+  parts.flat().join('\n\n');
+
+export const snakeCase = (name: string): string => name.replace(/[A-Z]/g, '_$&').toLowerCase();
+export const upperSnakeCase = (name: string): string => snakeCase(name).toUpperCase();
+
+/** Texts in double quotes, with commas between them. */
+export const quotedList = (texts: readonly string[]): string => texts.map((text) => `"${text}"`).join(', ');

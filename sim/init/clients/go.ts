@@ -1,156 +1,114 @@
-/** The client in Go that `skerry init` writes for a Go project. Only the calls are left to fill in, and they are marked with `TODO`. */
-
-import type { ServerAddress } from '../cluster/addresses.ts';
-import { blankMark, type ClientType } from '../cluster/scenario-text.ts';
+/** The client in Go: a command in the project's module, which can therefore import its packages. */
+import { isFile } from '../../programs/commands/files.ts';
+import { type ClientSyntax, functionsOf, headingOf, settingsOf } from './blanks.ts';
+import { type ClientFunction, callsOf, kindOfParameter, type ParameterName, parameterWord } from './calls.ts';
 import {
-  type ClientProgram,
   type ClientRequest,
-  clientHeading,
-  linesComment,
-  lossComment,
-  serversComment,
+  type ClientWriter,
+  paragraphs,
+  quotedList,
+  runtimeText,
 } from './client-program.ts';
 
-const calls: Readonly<Record<ClientType, string>> = {
-  kv: `func put(address, key, value string) error {
-	panic("${blankMark}: write the value")
-}
-
-func get(address, key string) (value string, isFound bool, err error) {
-	panic("${blankMark}: read the value")
-}`,
-  mutex: `// ${lossComment}
-const reportsLoss = false
-
-// acquire returns nil, and no error, if the lock is taken. If the lock must be extended, start a goroutine for that,
-// which release stops, and which calls lost once the lock can no longer be trusted. Leave fencingToken at 0 if there is none.
-func acquire(address, key string, lost func()) (release func() error, fencingToken uint64, err error) {
-	panic("${blankMark}: acquire the lock")
-}`,
+const parameterTypes = {
+  text: 'string',
+  amount: 'int64',
+  steps: '[]Step',
+  writes: 'map[string]string',
+  lost: 'func()',
+};
+const resultTypes = {
+  nothing: 'error',
+  optionalText: '(value string, isFound bool, err error)',
+  number: '(int64, error)',
+  numbers: '([]int64, error)',
+  lock: '(*Lock, error)',
 };
 
-const dispatch: Readonly<Record<ClientType, string>> = {
-  kv: `var ready = line{"skerry": "ready", "calls": []string{"put", "get"}}
+function syntaxFor({ addresses, speaksHttp }: ClientRequest): ClientSyntax {
+  const width = Math.max(...addresses.map(({ server }) => `"${server}":`.length));
+  return {
+    mark: '//',
+    refusal: 'return errRefused',
+    cancellation: 'When skerry gives up on a call, it cancels ctx.',
+    example: [
+      speaksHttp
+        ? 'For one request: response, err := sendHTTP(ctx, address, "PUT", "/keys/a", "7"), which has a Status and a Body.'
+        : 'For one line over TCP: reply, err := sendLine(ctx, address, "GET a")',
+    ],
+    resultNotes: {
+      lock: 'Return nil, nil if the lock is taken, or else &Lock{Release: …, FencingToken: …}. The token is optional.',
+    },
+    table: {
+      open: 'var addresses = map[string]string{',
+      entry: ({ server, address }) => `\t${`"${server}":`.padEnd(width)} "${address}",`,
+      close: '}',
+    },
+    constant: ({ name, kind }) =>
+      `var ${name} = ${{ names: '[]string{}', number: '-1', flag: 'false' }[kind]}`,
+    function({ name, parameters, result }, blank) {
+      const typed = parameters.map((each, at) => {
+        const [type, next] = [each, parameters[at + 1]].map(
+          (other) => other && parameterTypes[kindOfParameter(other)],
+        );
+        return type === next ? parameterWord(each) : `${parameterWord(each)} ${type}`;
+      });
+      const all = [blank ? 'ctx context.Context' : [], typed].flat().join(', ');
+      return `func ${name}(${all}) ${resultTypes[result]} {\n\t${blank ? `panic("${blank}")` : 'return nil'}\n}`;
+    },
+  };
+}
 
-func perform(c call) (interface{}, error) {
-	if c.Call == "put" {
-		return nil, put(addresses[c.Server], c.Key, c.Value.String())
-	}
-	value, isFound, err := get(addresses[c.Server], c.Key)
-	if !isFound {
-		return nil, err
-	}
-	return value, err
-}`,
-  mutex: `var ready = line{"skerry": "ready", "calls": []string{"acquire", "release"}, "reportsLoss": reportsLoss}
-
-// The function that releases each lock, by the id of the call that has acquired it.
-var releases sync.Map
-
-func perform(c call) (interface{}, error) {
-	if c.Call == "release" {
-		release, _ := releases.Load(c.Of)
-		return nil, release.(func() error)()
-	}
-	release, token, err := acquire(addresses[c.Server], c.Key, func() { say(line{"skerry": "lost", "id": c.ID}) })
-	releases.Store(c.ID, release)
-	if release != nil && token > 0 {
-		return fmt.Sprint(token), err
-	}
-	return release != nil, err
-}`,
+const suppliedArguments: Readonly<Partial<Record<ParameterName, string>>> = {
+  address: 'address',
+  amount: 'call.number("amount")',
+  steps: 'call.steps()',
+  transaction: 'call.transaction.name',
+  writes: 'call.transaction.writes',
+  lost: 'call.lost',
 };
 
-function addressLines(addresses: readonly ServerAddress[]): string {
-  const width = Math.max(...addresses.map(({ server }) => server.length)) + '"":'.length;
-  return addresses
-    .map(
-      ({ server, address, note }) =>
-        `\t${`"${server}":`.padEnd(width)} "${address}",${note ? ` // ${note}` : ''}\n`,
-    )
-    .join('');
+function caseOf({ name, call, parameters, result, task }: ClientFunction): string {
+  const args = parameters.map((each) => suppliedArguments[each] ?? `call.text("${each}")`);
+  const called = `${name}(${[task ? 'ctx' : [], args].flat().join(', ')})`;
+  const returned = {
+    nothing: `nil, ${called}`,
+    optionalText: `call.optional(${called})`,
+    number: called,
+    numbers: `call.list(${called})`,
+    lock: `call.grant(${called})`,
+  };
+  return `\tcase "${call}":\n\t\treturn ${returned[result]}`;
 }
 
-const callsText = (type: ClientType, addresses: readonly ServerAddress[]): string =>
-  `${clientHeading('//', 'return errRefused')}
-package main
-
-// ${serversComment}
-var addresses = map[string]string{
-${addressLines(addresses)}}
-
-${calls[type]}`;
-
-const linesText = (type: ClientType): string =>
-  `// ${linesComment}
-package main
-
-import (
-	"encoding/json"
-	"errors"
-	"fmt"
-	"log"
-	"os"
-	"sort"
-	"sync"
-)
-
-var errRefused = errors.New("refused")
-
-type line map[string]interface{}
-
-type call struct {
-	ID, Of            int
-	Call, Server, Key string
-	Value             json.Number
+/** The part of the runtime that depends on the workload. */
+function dispatchOf({ type }: ClientRequest): string {
+  const { constants, functions, offered } = callsOf(type);
+  const fields = [
+    `"calls": []string{${quotedList(offered)}}`,
+    ...constants.map(({ name }) => `"${name}": ${name}`),
+  ];
+  return `func skerryOffer() skerryLine {
+\treturn skerryLine{${fields.join(', ')}}
 }
 
-${dispatch[type]}
-
-var outputLock sync.Mutex
-
-func say(fields line) {
-	outputLock.Lock()
-	defer outputLock.Unlock()
-	text, _ := json.Marshal(fields)
-	fmt.Println(string(text))
-}
-
-func answer(c call) {
-	value, err := perform(c)
-	switch {
-	case err == nil:
-		say(line{"skerry": "ok", "id": c.ID, "value": value})
-	case errors.Is(err, errRefused):
-		say(line{"skerry": "refused", "id": c.ID, "error": err.Error()})
-	default:
-		say(line{"skerry": "unknown", "id": c.ID, "error": err.Error()})
-	}
-}
-
-func main() {
-	var servers []string
-	for server := range addresses {
-		servers = append(servers, server)
-	}
-	if len(servers) > 0 {
-		sort.Strings(servers)
-		ready["servers"] = servers
-	}
-	say(ready)
-	for input := json.NewDecoder(os.Stdin); ; {
-		var c call
-		if err := input.Decode(&c); err != nil {
-			log.Fatal(err)
-		}
-		go answer(c)
-	}
+func (call *skerryCall) perform(ctx context.Context, address string) (interface{}, error) {
+\tswitch call.Call {
+${functions.map(caseOf).join('\n')}
+\t}
+\tpanic("this client takes no call " + call.Call)
 }`;
+}
 
-export const goClient = ({ type, addresses, scenario }: ClientRequest): ClientProgram => ({
-  run: `./${scenario}-client`,
-  files: {
-    [`${scenario}-client/calls.go`]: callsText(type, addresses),
-    [`${scenario}-client/lines.go`]: linesText(type),
-  },
-});
+export const goClient: ClientWriter = (request) => {
+  if (!isFile('go.mod')) return undefined;
+  const [syntax, folder] = [syntaxFor(request), `${request.scenario}-client`];
+  const head = `${headingOf(syntax)}\npackage main\n\nimport (\n\t"context"\n)`;
+  return {
+    run: `./${folder}`,
+    files: {
+      [`${folder}/calls.go`]: paragraphs(head, settingsOf(syntax, request), functionsOf(syntax, request)),
+      [`${folder}/runtime.go`]: paragraphs(runtimeText('runtime.go'), dispatchOf(request)),
+    },
+  };
+};

@@ -1,15 +1,18 @@
-/** The text of the client file that `skerry init` writes for a cluster without a put and a get over HTTP. Its blanks are marked with `TODO`. */
-
+/** The client in JavaScript: a client file whose default export is built by its runtime. */
+import { basename } from 'node:path';
 import { filesNamed, foldersBelow, textIn } from '../../programs/commands/files.ts';
-import type { ServerAddress } from '../cluster/addresses.ts';
-import { blankMark, type ClientType } from '../cluster/scenario-text.ts';
 import { isForClients, words } from '../cluster/words.ts';
-import type { ClientProgram, ClientRequest } from './client-program.ts';
+import { type ClientSyntax, functionsOf, headingOf, settingsOf } from './blanks.ts';
+import { callsOf, parameterWord } from './calls.ts';
+import { type ClientRequest, type ClientWriter, paragraphs, runtimeText } from './client-program.ts';
 
-/** The lines with which a client sends one message to `node`, and an example of their use. */
+/** How the calls reach a server. */
 interface Transport {
-  readonly lines: readonly string[];
-  readonly example: string;
+  /** What the file with the blanks imports from the runtime. */
+  readonly helpers: readonly string[];
+  readonly example: readonly string[];
+  /** What the runtime needs in addition. */
+  readonly code: readonly string[];
 }
 
 function grpc(): Transport | undefined {
@@ -23,145 +26,119 @@ function grpc(): Transport | undefined {
   );
   const service =
     services.find(({ methods }) => methods.some((method) => words.clientMethod.test(method))) ?? services[0];
-  return (
-    service && {
-      lines: [
-        '// It needs: npm install --save-dev @grpc/grpc-js @grpc/proto-loader',
-        "import { fileURLToPath } from 'node:url';",
-        "import { promisify } from 'node:util';",
-        "import grpc from '@grpc/grpc-js';",
-        "import loader from '@grpc/proto-loader';",
-        '',
-        `const proto = fileURLToPath(new URL('${service.file}', import.meta.url));`,
-        `const Service = grpc.loadPackageDefinition(loader.loadSync(proto, { keepCase: true })).${service.name};`,
-        // Shorten gRPC's idle timeout from its default of half an hour, since a run waits several times the longest timeout for a recovery.
-        "const options = { 'grpc.use_local_subchannel_pool': 1, 'grpc.client_idle_timeout_ms': 1000 };",
-        `// The methods are ${service.methods.join(', ')}.`,
-        'function ask(node, method, request) {',
-        '  // Each call has its own connection. If a node loses power while one is being opened, grpc-js waits for it forever.',
-        '  const stub = new Service(node, grpc.credentials.createInsecure(), options);',
-        '  return promisify(stub[method]).call(stub, request).finally(() => stub.close());',
-        '}',
-      ],
-      example: `ask(node, '${service.methods.find(isForClients) ?? service.methods[0]}', { key })`,
-    }
-  );
+  if (service === undefined) return undefined;
+  const code = `import { fileURLToPath } from 'node:url';
+import grpc from '@grpc/grpc-js';
+import loader from '@grpc/proto-loader';
+
+const proto = fileURLToPath(new URL('${service.file}', import.meta.url));
+const Service = grpc.loadPackageDefinition(loader.loadSync(proto, { keepCase: true })).${service.name};
+// The default idle timeout is half an hour, and a run waits several times the longest timeout for a recovery.
+const options = { 'grpc.use_local_subchannel_pool': 1, 'grpc.client_idle_timeout_ms': 1000 };
+
+/** Each call has its own connection. If a node loses power while one is being opened, grpc-js waits for it forever. */
+export function callGrpc(address, method, request, signal) {
+  const stub = new Service(address, grpc.credentials.createInsecure(), options);
+  return new Promise((resolve, reject) => {
+    const call = stub[method](request, (error, reply) => (error ? reject(error) : resolve(reply)));
+    signal?.addEventListener('abort', () => call.cancel());
+  }).finally(() => stub.close());
+}`;
+  return {
+    helpers: ['callGrpc'],
+    example: [
+      `For one call: const reply = await callGrpc(address, '${service.methods.find(isForClients) ?? service.methods[0]}', { key }, signal);`,
+      `The methods are ${service.methods.join(', ')}. It needs the packages @grpc/grpc-js and @grpc/proto-loader.`,
+    ],
+    code: [code],
+  };
 }
 
 const webSocket: Transport = {
-  lines: [
-    "import { once } from 'node:events';",
-    "import WebSocket from 'ws';",
-    '',
-    'async function ask(node, message) {',
-    "  const socket = new WebSocket('ws://' + node);",
-    "  await once(socket, 'open');",
-    '  socket.send(JSON.stringify(message));',
-    "  const [reply] = await once(socket, 'message').finally(() => socket.close());",
-    '  return JSON.parse(reply);',
-    '}',
+  helpers: ['sendMessage'],
+  example: [
+    "For one message of JSON over a WebSocket: const reply = await sendMessage(address, { type: 'get', key }, signal);",
   ],
-  example: "ask(node, { type: 'get', key })",
+  code: [
+    `import { once } from 'node:events';
+import WebSocket from 'ws';
+
+export async function sendMessage(address, message, signal) {
+  const socket = new WebSocket('ws://' + address).on('error', () => {});
+  try {
+    await once(socket, 'open', { signal });
+    socket.send(JSON.stringify(message));
+    return JSON.parse((await once(socket, 'message', { signal }))[0]);
+  } finally {
+    socket.close();
+  }
+}`,
+  ],
 };
 
 const tcp: Transport = {
-  lines: [
-    "import { once } from 'node:events';",
-    "import { connect } from 'node:net';",
-    '',
-    'async function ask(node, text) {',
-    "  const [host, port] = node.split(':');",
-    "  const socket = connect(port, host).on('error', () => {});",
-    '  socket.write(text);',
-    "  const [reply] = await once(socket, 'data').finally(() => socket.destroy());",
-    '  return String(reply).trim();',
-    '}',
-  ],
-  example: "ask(node, 'GET ' + key + '\\n')",
+  helpers: ['sendLine'],
+  example: ["For one line over TCP: const reply = await sendLine(address, 'GET a', signal);"],
+  code: [],
 };
 
 const http: Transport = {
-  lines: [
-    '',
-    'const ask = (node, path, body) =>',
-    "  fetch('http://' + node + path, { method: 'POST', headers: { 'content-type': 'application/json' }, body: JSON.stringify(body) });",
+  helpers: ['sendHttp'],
+  example: [
+    "For one request: const { status, body, json } = await sendHttp(address, 'PUT', '/keys/a', { value: 7 }, signal);",
   ],
-  example: "ask(node, '/acquire', { key })",
+  code: [],
 };
 
-const functions = {
-  kv: [
-    ['put', 'key, value', 'write the value, which is a number'],
-    ['get', 'key', 'return the value, or null if there is none'],
-  ],
-  mutex: [
-    ['acquire', 'key', 'return false if the lock is taken, and otherwise what release needs'],
-    ['release', 'key, lock', 'release the lock'],
-  ],
-} as const;
-
-function transportOf({ source, speaksHttp }: ClientRequest): Transport {
+function transportOf({ source, speaksHttp, library }: ClientRequest): Transport {
+  if (library !== undefined) return { helpers: [], example: [], code: [] };
   if (speaksHttp) return http;
   return (words.grpc.test(source) && grpc()) || (words.webSocket.test(source) ? webSocket : tcp);
 }
 
-const headLines = (imports: readonly string[]): string[] => [
-  '// Each client of the scenario runs this file. After an error or a timeout, the outcome of a call is unknown.',
-  '// If a server has certainly done nothing, for example because it does not lead, write: throw new Refused();',
-  ...imports,
-  "import { Refused } from 'skerry/host';",
-  '',
-];
+const syntaxWith = ({ example }: Transport): ClientSyntax => ({
+  mark: '//',
+  refusal: 'throw new Refused();',
+  cancellation: 'When skerry gives up on a call, it aborts signal.',
+  example,
+  resultNotes: {
+    optionalText: 'Return null if the key has no value.',
+    lock: 'Return null if the lock is taken, or else { release, fencingToken } with a function. The token is optional.',
+  },
+  table: {
+    open: 'const addresses = {',
+    entry: ({ server, address }) => `  '${server}': '${address}',`,
+    close: '};',
+  },
+  constant: ({ name, kind }) => `const ${name} = ${{ names: '[]', number: '-1', flag: 'false' }[kind]};`,
+  function({ name, parameters }, blank) {
+    const all = [parameters.map(parameterWord), blank ? 'signal' : []].flat().join(', ');
+    // skerry takes a TypeError for a mistake in the client, and any other error for a failure of the servers.
+    return `async function ${name}(${all}) {${blank ? `\n  throw new TypeError('${blank}');\n` : ''}}`;
+  },
+});
 
-const addressLines = (addresses: readonly ServerAddress[]): string[] => [
-  'const addresses = {',
-  ...addresses.map(({ server, address, note }) => `  '${server}': '${address}',${note ? ` // ${note}` : ''}`),
-  '};',
-];
-
-const blankLines = (type: ClientType): string[] =>
-  functions[type].flatMap(([name, parameters, task]) => [
-    `export async function ${name}(${parameters}) {`,
-    `  throw new Error('${blankMark}: ${task}');`,
-    '}',
-  ]);
-
-function clientText(request: ClientRequest): string {
-  const { type, addresses } = request;
-  const { lines, example } = transportOf(request);
-  const body = lines.indexOf('');
-  return [
-    ...headLines(lines.slice(0, body)),
-    ...addressLines(addresses),
-    'let node = Object.values(addresses)[0];',
-    '// skerry chooses the server before each call.',
-    'export function useServer(name) {',
-    '  node = addresses[name] ?? node;',
-    '}',
-    '',
-    ...lines.slice(body + 1),
-    '',
-    `// Use it like this: const reply = await ${example};`,
-    ...blankLines(type),
-  ].join('\n');
-}
-
-/** @param addresses those of the databases that the library talks to */
-const libraryClientText = (type: ClientType, name: string, addresses: readonly ServerAddress[]): string =>
-  [
-    ...headLines([`import * as library from '${name}';`]),
-    ...(addresses.length > 0 ? [...addressLines(addresses), ''] : []),
-    ...(type === 'mutex'
-      ? [
-          '// If the lock can expire, give acquire a second parameter, lost, and call it once the lock can no longer be trusted.',
-        ]
-      : []),
-    ...blankLines(type),
-  ].join('\n');
-
-export function javaScriptClient(request: ClientRequest): ClientProgram {
-  const { type, library, addresses, scenario } = request;
-  const file = `${scenario}.client.mjs`;
-  const text = library === undefined ? clientText(request) : libraryClientText(type, library, addresses);
-  return { run: `./${file}`, files: { [file]: text } };
-}
+export const javaScriptClient: ClientWriter = (request) => {
+  const { type, library, scenario } = request;
+  const [file, runtime] = [`${scenario}.client.mjs`, `${scenario}.runtime.mjs`];
+  const transport = transportOf(request);
+  const syntax = syntaxWith(transport);
+  const { constants, functions } = callsOf(type);
+  const head = [
+    headingOf(syntax),
+    library === undefined ? [] : `import * as library from '${library}';`,
+    `import { ${['clientOf', 'Refused', ...transport.helpers].join(', ')} } from './${basename(runtime)}';`,
+  ];
+  return {
+    run: `./${file}`,
+    files: {
+      [file]: paragraphs(
+        head.flat().join('\n'),
+        settingsOf(syntax, request),
+        functionsOf(syntax, request),
+        `export default clientOf({ addresses, ${[...constants, ...functions].map(({ name }) => name).join(', ')} });`,
+      ),
+      [runtime]: paragraphs(runtimeText('runtime.mjs'), transport.code),
+    },
+  };
+};

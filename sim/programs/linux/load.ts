@@ -10,6 +10,7 @@ import { CommandError } from '../commands/shell.ts';
 import { commandsIn, splitLine } from '../process/children/shell.ts';
 import type { LoadedProgram } from '../process/process.ts';
 import { buildWithCargo } from './command/cargo.ts';
+import { compileLeadingSteps } from './command/compilers.ts';
 import { imageFor } from './command/image.ts';
 import { type LinuxLaunch, requireLinux } from './command/launch.ts';
 import { programNameIn } from './command/names.ts';
@@ -51,7 +52,10 @@ export async function loadLinuxProgram(
 ): Promise<LoadedProgram> {
   const { folder } = launch;
   const { processor } = Zygote.ofThread();
-  const { command, binaries } = await buildWithCargo(launch);
+  const { command, binaries } = await buildWithCargo({
+    command: compileLeadingSteps(launch.command, folder),
+    folder,
+  });
   const mentions = new Mentions(command, folder, [...given.args, ...Object.values(given.env)]);
   if (mentions.texts.some((text) => /(^|[\s;&|(])cargo (\+\S+ )?(run|build)\b/m.test(text)))
     throw new CommandError(

@@ -6,7 +6,6 @@ import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { parse } from 'yaml';
 import { exitCodes } from '../../../sim/cli/exit.ts';
-import { goClient } from '../../../sim/init/cluster/go-client-text.ts';
 import { failureIn, workplace } from '../../cli/skerry.ts';
 import { goFixture, hasGo, running, withoutGo } from './installed.ts';
 
@@ -190,13 +189,6 @@ describe.skipIf(!hasGo)(`Go (${withoutGo})`, () => {
     expect([code, out]).toEqual([0, expect.stringMatching(/no pre-emption/i)]);
     // The machine of Maelstrom's services is none of them.
     expect(out).toContain('2 servers');
-  });
-
-  test('the client that init writes for a lock compiles', () => {
-    const { files } = goClient({ type: 'mutex', addresses: [], scenario: 'lock', commands: [] });
-    for (const [path, code] of Object.entries(files)) write(path, code);
-    const built = spawnSync('go', ['vet', './lock-client'], { cwd: folder, encoding: 'utf8' });
-    expect([built.status, built.stderr]).toEqual([0, '']);
   });
 
   test('init writes a client in Go, which is inconclusive with its blanks, and shows a bug once they are filled in', async () => {

@@ -9,7 +9,7 @@ import { type BuildProgress, buildChannel } from '../../../platform/build-progre
 import { near } from '../../../sandbox/modules/module-error.ts';
 import { textIn } from '../../commands/files.ts';
 import { CommandError } from '../../commands/shell.ts';
-import { commandsIn, splitLine } from '../../process/children/shell.ts';
+import { commandsIn, joinLine, splitLine } from '../../process/children/shell.ts';
 import type { SoftwareMount } from '../files/installed.ts';
 import type { LinuxLaunch } from './launch.ts';
 
@@ -51,14 +51,7 @@ export async function buildWithCargo({
       words.splice(at, 2 + toolchain.length + rest.length - args.length, binaries.at(-1)!.path);
     }
   }
-  if (!/\bcargo /.test(command)) return { command, binaries };
-  return {
-    command: steps
-      .flatMap(({ after, words, redirections }) => [after, ...words, ...redirections])
-      .slice(1)
-      .join(' '),
-    binaries,
-  };
+  return { command: /\bcargo /.test(command) ? joinLine(steps) : command, binaries };
 }
 
 /** Splits the words after `cargo run` into the options for the build, and the arguments of the binary. */

@@ -8,6 +8,7 @@ import { foldersFrom } from '../../../sandbox/modules/resolver.ts';
 import { headOf, isFile, isFolder } from '../../commands/files.ts';
 import { CommandError } from '../../commands/shell.ts';
 import { commandsIn } from '../../process/children/shell.ts';
+import { compiler } from './compilers.ts';
 import { findCommand, isExecutable, Mentions, shellWords } from './search.ts';
 
 /** A command line for `sh`, and the real folder in which it starts. */
@@ -74,8 +75,10 @@ const startsIn = (text: string): string[][] =>
 /** Whether the programs and scripts exist that a command names, as far as that is known before it runs. */
 function namesWhatExists({ command, folder }: LinuxLaunch): boolean {
   const starts = startsIn(command);
-  // After these, it is not known where a path leads, or what is there. A missing Cargo gets a message of its own.
-  const end = starts.findIndex(([name = '']) => /^(cd|cargo|case|for|cp|cc|gcc)$|[()]/.test(name));
+  // After these, it is not known where a path leads, or what is there. A missing compiler gets a message of its own.
+  const end = starts.findIndex(
+    ([name = '']) => /^(cd|cargo|case|for|cp)$|[()]/.test(name) || compiler.test(name),
+  );
   const exists = (path: string) => /[$`*]/.test(path) || isFile(resolve(folder, path));
   const isKnown = ([name = '', script = '']: readonly string[]) =>
     (name.includes('/') || /[$`]/.test(name)

@@ -30,6 +30,13 @@ export function splitLine(line: string): SimpleCommand[] {
   return commands;
 }
 
+/** The line of commands that `splitLine` has returned. */
+export const joinLine = (commands: readonly SimpleCommand[]): string =>
+  commands
+    .flatMap(({ after, words, redirections }) => [after, ...words, ...redirections])
+    .slice(1)
+    .join(' ');
+
 /** The commands that a line runs, without quotes and without the variable assignments before their names. */
 export const commandsIn = (line: string): SimpleCommand[] =>
   splitLine(line).flatMap(({ words, ...command }) => {
