@@ -113,8 +113,7 @@ const syntaxWith = ({ example }: Transport): ClientSyntax => ({
   constant: ({ name, kind }) => `const ${name} = ${{ names: '[]', number: '-1', flag: 'false' }[kind]};`,
   function({ name, parameters }, blank) {
     const all = [parameters.map(parameterWord), blank ? 'signal' : []].flat().join(', ');
-    // skerry takes a TypeError for a mistake in the client, and any other error for a failure of the servers.
-    return `async function ${name}(${all}) {${blank ? `\n  throw new TypeError('${blank}');\n` : ''}}`;
+    return `async function ${name}(${all}) {${blank ? `\n  throw new Error('${blank}');\n` : ''}}`;
   },
 });
 

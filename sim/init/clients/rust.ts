@@ -135,16 +135,20 @@ ${functions.map(armOf).join('\n')}
 }`;
 }
 
-/** What a manifest says about tokio as a dependency: on one line with any list of features that follows, or in a table. */
-const tokioIn = (manifest: string): string =>
-  /^tokio(\.workspace)? *=([^[\n]|\[[^\]]*\])*|^\[[\w.-]*dependencies\.tokio\](\n(?!\[).*)*/m.exec(
-    manifest,
-  )?.[0] ?? '';
+/** What a manifest says about tokio in a section of dependencies: on one line with any list of features that follows, or in a table. */
+function tokioIn(manifest: string, section: RegExp): string {
+  const tables = manifest.split(/^\[/m).filter((table) => section.test(table));
+  const line = /^tokio(\.workspace)? *=([^[\n]|\[[^\]]*\])*/m;
+  return tables.map((table) => (/^[\w.-]+\.tokio\]/.test(table) ? table : line.exec(table)?.[0])).join('');
+}
 
 /** Whether the package can always start a runtime of tokio 1. */
 function hasTokio({ manifest }: CargoPackage): boolean {
-  const declared = tokioIn(manifest);
-  const all = declared.includes('workspace') ? declared + tokioIn(textIn('Cargo.toml')) : declared;
+  const declared = tokioIn(manifest, /^(dev-)?dependencies\b/);
+  const ofWorkspace = declared.includes('workspace')
+    ? tokioIn(textIn('Cargo.toml'), /^workspace\.dependencies\b/)
+    : '';
+  const all = declared + ofWorkspace;
   return /"(full|rt[\w-]*)"/.test(all) && !/optional *= *true|"\D?0\./.test(all);
 }
 

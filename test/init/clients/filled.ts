@@ -203,7 +203,7 @@ export const owners = {
       transfer: 'ask(address, "transfer " + source + " " + target + " " + std::to_string(amount), stop);',
       balance: 'return std::stoll(*ask(address, "balance " + account, stop).text);',
       commit:
-        'for (auto [key, value] : writes) transaction += " " + key + "=" + value; ask(address, "commit " + transaction, stop);',
+        'for (auto [key, value] : writes) transaction += " " + key + "=" + value;\nask(address, "commit " + transaction, stop);',
       book: 'std::string text = "book"; for (auto step : steps) text += " " + step.service + "=" + std::to_string(step.item); ask(address, text, stop);',
       booked: 'return ask(address, "booked " + service, stop).numbers();',
     },
@@ -219,6 +219,9 @@ export const owners = {
       ),
   },
 } as const satisfies Readonly<Record<string, Owner>>;
+
+/** Each client of a compiled language costs a build, so only `npm run test:long` tries them all. */
+export const isLong = process.env.SKERRY_LONG === '1';
 
 export const canRun = ({ language, tool }: Owner): boolean =>
   language === 'javascript' || (canRunExecutables && spawnSync(tool, ['--version']).error === undefined);

@@ -7,7 +7,7 @@ import { describe, expect, onTestFinished, test } from 'vitest';
 import type { ClientProgram } from '../../../sim/init/clients/client-program.ts';
 import type { ClientType } from '../../../sim/init/cluster/scenario-text.ts';
 import { workplace } from '../../cli/skerry.ts';
-import { blankClient, canRun, edited, filledIn, type Owner, owners } from './filled.ts';
+import { blankClient, canRun, edited, filledIn, isLong, owners } from './filled.ts';
 
 const linesOf = ({ stdout }: ChildProcessWithoutNullStreams) =>
   createInterface(stdout)[Symbol.asyncIterator]();
@@ -23,7 +23,7 @@ async function startServer(type: ClientType) {
 /** The command for a real computer, on which warnings are errors. */
 const strictly = (run: string): string =>
   run
-    .replace(/^\.\/.*/, 'go vet $& && go run $&')
+    .replace(/^\.\/.*/, isLong ? 'go vet $& && go run $&' : 'go run $&')
     .replace(/^javac/, '$& -Xlint:all -Werror')
     .replace(/^c\+\+/, '$& -Wall -Werror');
 
@@ -65,9 +65,9 @@ const ready = (calls: readonly string[], constants = {}) => ({
   ...constants,
 });
 
-const { javascript: _, ...withLines } = owners;
+const { go, python, asyncio, rust, tokio, java, cpp } = owners;
 
-for (const owner of Object.values<Owner>(withLines))
+for (const owner of [go, python, asyncio, rust, tokio, java, cpp])
   describe.skipIf(!canRun(owner))(`${owner.name} (needs ${owner.tool}, and Linux on x86-64)`, () => {
     const { folder, write } = workplace();
     async function start(type: ClientType, fill = (blank: ClientProgram) => filledIn(owner, blank)) {
@@ -117,6 +117,22 @@ for (const owner of Object.values<Owner>(withLines))
       expect(await ask('cancel', { of: 6 })).toEqual(unknown);
     });
 
+    test('a bank names its accounts and moves money, and a blank ends it', async () => {
+      const { offer, ask } = await start('transfer', (blank) => filledIn(owner, blank, 'balance'));
+      expect(offer).toEqual(ready(['transfer', 'balance'], { accounts: ['a', 'b'], openingBalance: 100 }));
+      expect(await ask('transfer', { from: 'a', to: 'b', amount: 7 })).toEqual(ok());
+      expect(await ask('balance', { account: 'b' })).toContain('TODO: return the balance');
+    });
+
+    // Python needs no build, and the other languages share the description of the calls with it.
+    if (!isLong && owner.language !== 'python') return;
+
+    test('a bank shows what a transfer has done', async () => {
+      const { ask } = await start('transfer');
+      await ask('transfer', { from: 'a', to: 'b', amount: 7 });
+      expect(await ask('balance', { account: 'b' })).toEqual(ok(107));
+    });
+
     test('a transaction sees its own writes, and others see them after its commit', async () => {
       const { offer, ask } = await start('txn');
       expect(offer).toEqual(ready(['get', 'commit', 'abort', 'begin', 'put']));
@@ -127,13 +143,6 @@ for (const owner of Object.values<Owner>(withLines))
       expect(await ask('commit', { of: 1 })).toEqual(ok());
       expect(await ask('get', { of: 2, key: 'a' })).toEqual(ok('[3,7]'));
       expect(await ask('abort', { of: 2 })).toEqual(ok());
-    });
-
-    test('a bank names its accounts, and moves money', async () => {
-      const { offer, ask } = await start('transfer');
-      expect(offer).toEqual(ready(['transfer', 'balance'], { accounts: ['a', 'b'], openingBalance: 100 }));
-      expect(await ask('transfer', { from: 'a', to: 'b', amount: 7 })).toEqual(ok());
-      expect(await ask('balance', { account: 'b' })).toEqual(ok(107));
     });
 
     test('a saga names its services, and lists the items that are taken', async () => {
@@ -148,7 +157,7 @@ for (const owner of Object.values<Owner>(withLines))
       expect((await start('transfer', (blank) => blank)).offer).toContain('TODO: fill in the constants');
     });
 
-    if (owner === owners.asyncio)
+    if (owner === asyncio)
       test('a write without its await ends the client, and is not acknowledged', async () => {
         const { ask } = await start('kv', (blank) =>
           edited(filledIn(owner, blank), (text) => text.replace('await ask', 'ask')),

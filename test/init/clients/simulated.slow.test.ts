@@ -5,7 +5,7 @@ import { exitCodes } from '../../../sim/cli/exit.ts';
 import type { ClientProgram } from '../../../sim/init/clients/client-program.ts';
 import type { ClientType } from '../../../sim/init/cluster/scenario-text.ts';
 import { workplace } from '../../cli/skerry.ts';
-import { blankClient, canRun, edited, filledIn, type Owner, owners } from './filled.ts';
+import { blankClient, canRun, edited, filledIn, isLong, type Owner, owners } from './filled.ts';
 
 const { write, skerry } = workplace();
 
@@ -32,14 +32,16 @@ const inconclusiveWith = (text: string) => ({
 
 for (const owner of [owners.javascript, owners.go, owners.python, owners.rust, owners.java, owners.cpp])
   describe.skipIf(!canRun(owner))(`${owner.name} (needs ${owner.tool})`, () => {
-    test('a blank makes the run inconclusive, and shows its task', async () => {
-      const ended = await simulate(owner, 'kv', (blank) => filledIn(owner, blank, 'put'));
-      expect(ended).toEqual(inconclusiveWith('TODO: write the value'));
-    });
+    // Over pipes, every language shows that a blank ends the client.
+    if (isLong || owner === owners.javascript || owner === owners.python)
+      test('a blank makes the run inconclusive, and shows its task', async () => {
+        const ended = await simulate(owner, 'kv', (blank) => filledIn(owner, blank, 'put'));
+        expect(ended).toEqual(inconclusiveWith('TODO: write the value'));
+      });
 
     // The tests over pipes cover the other workloads of the languages that use lines.
     const types: ClientType[] =
-      owner === owners.javascript ? ['kv', 'mutex', 'transfer', 'txn', 'book'] : ['kv'];
+      isLong || owner === owners.javascript ? ['kv', 'mutex', 'transfer', 'txn', 'book'] : ['kv'];
     test.each(types)('%s passes once it is filled in', async (type) => {
       const { code, text } = await simulate(owner, type, (blank) => filledIn(owner, blank));
       expect(code, text).toBe(exitCodes.ok);
@@ -53,6 +55,13 @@ describe('JavaScript', () => {
     expect(await simulate(owner, 'book', (blank) => blank)).toEqual(
       inconclusiveWith('TODO: fill in the constants'),
     );
+  });
+
+  test('a mistake in the client is no finding', async () => {
+    const ended = await simulate(owner, 'kv', (blank) =>
+      edited(filledIn(owner, blank), (text) => text.replace('words.join', 'wrods.join')),
+    );
+    expect(ended).toEqual(inconclusiveWith('wrods is not defined'));
   });
 
   test('the signal of a call is aborted when skerry gives up', async () => {

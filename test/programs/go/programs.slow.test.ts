@@ -1,6 +1,5 @@
 /** Go programs on the command line: their goroutines, their limits, their reports, and clusters of them. */
 
-import { spawnSync } from 'node:child_process';
 import { cpSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';

@@ -18,7 +18,16 @@ export async function sendHttp(address, method, path, body, signal) {
     }),
   });
   const reply = await response.text();
-  return { status: response.status, body: reply, json: () => JSON.parse(reply) };
+  return { status: response.status, body: reply, json: () => parsed(reply) };
+}
+
+/** A server that fails may answer with plain text, which is no mistake in the client. */
+function parsed(text) {
+  try {
+    return JSON.parse(text);
+  } catch {
+    throw new Error(`this is no JSON: ${text}`);
+  }
 }
 
 /** Sends one line on a TCP connection of its own, and resolves with the first line of the reply. */
@@ -48,32 +57,58 @@ function begin(calls, address) {
   };
 }
 
+/** Whether an error comes from a blank, or from wrong code in the client's own two files. fetch reports network errors as a TypeError. */
+function isMistake(error) {
+  const text = String(error);
+  if (text.startsWith('Error: TODO')) return true;
+  if (!/^(Type|Reference|Range|Syntax)Error: (?!fetch failed$|terminated$)/.test(text)) return false;
+  const place = error.stack?.match(/^ +at (?!.*\bnode:).*:\d+\)?$/m)?.[0] ?? '';
+  return /\.(client|runtime)\.mjs:/.test(place);
+}
+
+/** A mistake in the client must not count against the servers, so it ends the client, and the run is inconclusive. */
+const exitingOnMistake =
+  (call) =>
+  async (...args) => {
+    try {
+      return await call(...args);
+    } catch (error) {
+      if (!isMistake(error)) throw error;
+      console.error(error.stack.split('\n', 3).join('\n'));
+      process.exit(1);
+    }
+  };
+
 /** The default export of a client file, which offers what it has been given. */
-export function clientOf({ addresses, closeClient, ...given }) {
-  for (const [name, value] of Object.entries(given))
-    if (value === -1 || (Array.isArray(value) && value.length === 0))
-      throw new TypeError(`TODO: fill in the constants of the client, such as ${name}`);
+export function clientOf({ addresses, ...given }) {
   let [address] = Object.values(addresses);
-  const acquire = async (key, lost, signal) => (await given.acquire(address, key, lost, signal)) ?? null;
+  const calls = { release: (lock) => lock.release(), ...given };
+  for (const [name, value] of Object.entries(calls)) {
+    if (value === -1 || (Array.isArray(value) && value.length === 0))
+      throw new Error(`TODO: fill in the constants of the client, such as ${name}`);
+    // Without servers, the machines themselves run this file, and an exit would count as their crash.
+    if (typeof value === 'function' && address) calls[name] = exitingOnMistake(value);
+  }
+  const acquire = async (key, lost, signal) => (await calls.acquire(address, key, lost, signal)) ?? null;
   const functions = {
-    put: (key, value, signal) => given.put(address, key, value, signal),
-    get: (key, signal) => given.get(address, key, signal),
+    put: (key, value, signal) => calls.put(address, key, value, signal),
+    get: (key, signal) => calls.get(address, key, signal),
     // skerry only requires a call of lost if that parameter has no default.
     acquire: given.reportsLoss ? acquire : (key, lost = undefined, signal) => acquire(key, lost, signal),
-    transfer: (from, to, amount, signal) => given.transfer(address, from, to, amount, signal),
-    balance: (account, signal) => given.balance(address, account, signal),
-    book: (steps, signal) => given.book(address, steps, signal),
-    booked: (service, signal) => given.booked(address, service, signal),
+    transfer: (from, to, amount, signal) => calls.transfer(address, from, to, amount, signal),
+    balance: (account, signal) => calls.balance(address, account, signal),
+    book: (steps, signal) => calls.book(address, steps, signal),
+    booked: (service, signal) => calls.booked(address, service, signal),
   };
   const offered = Object.entries(given).map(([name, value]) => [name, functions[name] ?? value]);
   return {
-    ...('commit' in given ? { begin: () => begin(given, address) } : Object.fromEntries(offered)),
-    ...('acquire' in given && { release: (_key, lock) => lock.release() }),
+    ...('commit' in given ? { begin: () => begin(calls, address) } : Object.fromEntries(offered)),
+    ...('acquire' in given && { release: (_key, lock) => calls.release(lock) }),
     ...(address && {
       useServer(server) {
         address = addresses[server] ?? address;
       },
     }),
-    close: closeClient,
+    close: calls.closeClient,
   };
 }
