@@ -131,7 +131,7 @@ export class ClusterSetup {
     const isAlone = subject.library !== undefined && subject.addresses.length === 0;
     if (isAlone) this.files.setMachines(text.libraryMachinesLines(client.run, grounds));
     const run = isAlone ? {} : { run: client.run };
-    this.files.setWorkload(text.clientLines({ type, ...run, ...options }, grounds, client.build));
+    this.files.setWorkload(text.clientLines({ type, ...run, ...options }, grounds));
     return client;
   }
 
@@ -154,9 +154,8 @@ export class ClusterSetup {
   }
 
   askForCalls(client: ClientProgram): ExitCode {
-    const build = client.build === undefined ? '' : `, build it with ${client.build}`;
     const file = this.files.shown(callsFileOf(client));
-    return this.ask(`Fill in the calls in ${file}, which are marked ${text.blankMark}${build}`);
+    return this.ask(`Fill in the calls in ${file}, which are marked ${text.blankMark}`);
   }
 
   /** Ends with what the user has to do before `skerry init` can go on. */

@@ -300,14 +300,10 @@ export const laterLines = [
   `workload: ${blankMark}`,
 ];
 
-/**
- * @param workload its `type`, the `run` of its client if it has one, and its options
- * @param build the command that builds the client, if skerry does not
- */
-export const clientLines = (workload: object, grounds: Grounds, build?: string): string[] => [
+/** @param workload its `type`, the `run` of its client if it has one, and its options */
+export const clientLines = (workload: object, grounds: Grounds): string[] => [
   asked(questions.use, grounds),
   ...(grounds === undefined ? [] : [otherTypesLine]),
-  ...(build === undefined ? [] : [`# After each change of the client, run: ${build}`]),
   `workload: ${inline(workload)}`,
 ];
 
