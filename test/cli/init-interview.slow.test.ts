@@ -26,8 +26,9 @@ async function interview(name: string, answers: readonly (readonly [shown: strin
     out += stripVTControlCharacters(String(bytes));
     const [shown, keys] = answers[next] ?? [];
     // An open prompt begins with a filled diamond, and ends with a corner.
-    const open = [...out.slice(seen).matchAll(/◆[^◇◆]*└/g)].find(([text]) => text.includes(shown!));
+    const [open] = /◆[^◇◆]*└/.exec(out.slice(seen)) ?? [];
     if (open === undefined) return;
+    if (!open.includes(shown!)) return void child.kill();
     [seen, next] = [out.length, next + 1];
     child.stdin.write(keys!);
   });
@@ -99,7 +100,7 @@ describe.skipIf(!hasScript)('in a terminal (needs script from util-linux)', () =
     ]);
     expect([code, parse(scenario).workload]).toEqual([
       2,
-      { type: 'txn', run: './skerry.client.mjs', isolation: 'serializable' },
+      { type: 'txn', run: './skerry.client.mjs', isolation: 'read-committed' },
     ]);
   });
 

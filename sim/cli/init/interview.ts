@@ -262,7 +262,7 @@ export class Interview {
     if (type === 'txn') {
       const levels = isolationLevels.map((level): Choice<string> => [level, level]);
       return {
-        isolation: await this.#prompts.choose('Which isolation do they promise?', levels, 'serializable'),
+        isolation: await this.#prompts.choose('Which isolation do they promise?', levels, 'read-committed'),
       };
     }
     if (type !== 'mutex') return {};

@@ -214,7 +214,7 @@ export class UnattendedInit {
   ): ExitCode {
     const needsLevel = workload.type === 'txn' && !('isolation' in workload);
     const client = this.#setup.writeClient(
-      { ...workload, ...(needsLevel && { isolation: 'serializable' }) },
+      { ...workload, ...(needsLevel && { isolation: 'read-committed' }) },
       subject,
       grounds,
     );

@@ -717,7 +717,7 @@ export interface OptionsByObjectWorkload {
 }
 
 export interface OptionsByCheck {
-  linearizable: None;
+  linearizable: { misses?: boolean };
   progress: { within?: string; share?: number | string };
   available: {
     within?: string;
@@ -743,20 +743,23 @@ export interface OptionsByCheck {
   alerts: None;
   'promises-kept': None;
   'all-or-nothing': { settle?: string };
-  sequential: None;
-  causal: { variant?: 'causal' | 'convergence' | 'memory'; session?: 'session' | 'process' | 'client' };
+  sequential: { misses?: boolean };
+  causal: {
+    variant?: 'causal' | 'convergence' | 'memory';
+    session?: 'session' | 'process' | 'client';
+    misses?: boolean;
+  };
   'read-your-writes': {
     session?: 'session' | 'process' | 'client';
     writeOrder?: 'any' | 'session' | 'real-time';
+    misses?: boolean;
   };
-  'monotonic-reads': {
-    session?: 'session' | 'process' | 'client';
-    writeOrder?: 'any' | 'session' | 'real-time';
-  };
-  'monotonic-writes': { session?: 'session' | 'process' | 'client' };
-  'writes-follow-reads': { session?: 'session' | 'process' | 'client' };
+  'monotonic-reads': OptionsByCheck['read-your-writes'];
+  'monotonic-writes': { session?: 'session' | 'process' | 'client'; misses?: boolean };
+  'writes-follow-reads': { session?: 'session' | 'process' | 'client'; misses?: boolean };
   'bounded-staleness': { within?: string; k?: number; misses?: boolean };
-  convergence: { settle?: string };
+  convergence: { settle?: string; misses?: boolean };
+  'unknown-guarantee': { misses?: boolean; settle?: string };
   'changes-confirmed': { within?: string };
   outdated: None;
   'writes-kept': { settle?: string };

@@ -3,7 +3,7 @@ import { spawnSync } from 'node:child_process';
 import { rmSync } from 'node:fs';
 import type { ClientProgram } from '../../../sim/init/clients/client-program.ts';
 import { clientFor } from '../../../sim/init/clients/clients.ts';
-import type { Language } from '../../../sim/init/cluster/programs.ts';
+import type { Language } from '../../../sim/init/cluster/languages.ts';
 import type { ClientType } from '../../../sim/init/cluster/scenario-text.ts';
 import { canRunExecutables } from '../../programs/linux/executables.ts';
 import { inProject } from '../projects.ts';

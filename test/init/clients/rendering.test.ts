@@ -2,7 +2,7 @@
 import { describe, expect, test } from 'vitest';
 import type { ClientRequest } from '../../../sim/init/clients/client-program.ts';
 import { clientFor } from '../../../sim/init/clients/clients.ts';
-import type { Language } from '../../../sim/init/cluster/programs.ts';
+import type { Language } from '../../../sim/init/cluster/languages.ts';
 import { inProject } from '../projects.ts';
 
 type Files = Readonly<Record<string, string>>;
