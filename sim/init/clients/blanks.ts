@@ -38,14 +38,14 @@ export const headingOf = ({ mark, refusal, cancellation }: ClientSyntax): string
 export function settingsOf(syntax: ClientSyntax, { type, addresses }: ClientRequest): string {
   const { mark, table, example } = syntax;
   const entries = addresses.map((each) => `${table.entry(each)}${each.note ? ` ${mark} ${each.note}` : ''}`);
-  const constants = callsOf(type).constants.flatMap((constant) => [
+  const constants = callsOf(type).constants.map((constant) => [
     `${mark} ${constant.note}`,
     syntax.constant(constant),
   ]);
   const heading = `${mark} The servers that skerry may choose. Delete any that take no calls from clients.`;
   const tableLines = entries.length > 0 ? [table.open, ...entries, table.close] : [table.open + table.close];
   return paragraphs(
-    [[heading, ...tableLines], constants, commented(mark, example)]
+    [[heading, ...tableLines], ...constants, commented(mark, example)]
       .filter((lines) => lines.length > 0)
       .map((lines) => lines.join('\n')),
   );
