@@ -101,6 +101,19 @@ for (const owner of [go, python, asyncio, rust, tokio, java, cpp])
       await expect.poll(log).toContain('closing');
     });
 
+    // tokio only changes how a call runs and is cancelled.
+    if (!isLong && owner === tokio) return;
+
+    test('a bank names its accounts and moves money, and a blank ends it', async () => {
+      const { offer, ask } = await start('transfer', (blank) => filledIn(owner, blank, 'balance'));
+      expect(offer).toEqual(ready(['transfer', 'balance'], { accounts: ['a', 'b'], openingBalance: 100 }));
+      expect(await ask('transfer', { from: 'a', to: 'b', amount: 7 })).toEqual(ok());
+      expect(await ask('balance', { account: 'b' })).toContain('TODO: return the balance');
+    });
+
+    // Python needs no build, and the other languages share the description of the calls with it.
+    if (!isLong && owner.language !== 'python') return;
+
     test('a lock has a fencing token, is released, and can be lost', async () => {
       const { offer, ask, next, send, untilWaiting } = await start('mutex');
       expect(offer).toEqual(ready(['acquire', 'release'], { reportsLoss: false }));
@@ -116,16 +129,6 @@ for (const owner of [go, python, asyncio, rust, tokio, java, cpp])
       await untilWaiting();
       expect(await ask('cancel', { of: 6 })).toEqual(unknown);
     });
-
-    test('a bank names its accounts and moves money, and a blank ends it', async () => {
-      const { offer, ask } = await start('transfer', (blank) => filledIn(owner, blank, 'balance'));
-      expect(offer).toEqual(ready(['transfer', 'balance'], { accounts: ['a', 'b'], openingBalance: 100 }));
-      expect(await ask('transfer', { from: 'a', to: 'b', amount: 7 })).toEqual(ok());
-      expect(await ask('balance', { account: 'b' })).toContain('TODO: return the balance');
-    });
-
-    // Python needs no build, and the other languages share the description of the calls with it.
-    if (!isLong && owner.language !== 'python') return;
 
     test('a bank shows what a transfer has done', async () => {
       const { ask } = await start('transfer');

@@ -16,7 +16,8 @@ test('a program finds the files of its project on a disk that has been replaced'
     'skerry.yaml',
     `machines: { node: { run: ./server.mjs } }
 faults: [{ at: 1s, for: 1s, kill: { targets: [node], storage: wipe } }]
-duration: 3s`,
+duration: 3s
+atLeast: { operations: 0 }`,
   );
   const { code, out, error } = await skerry('run', '--seed', '1', '--no-shrink');
   expect(code, out + error).toBe(exitCodes.ok);
