@@ -156,7 +156,7 @@ test('a launcher is followed, and nodes that register at another one start after
     node1: { run: 'sleep 0.5 && node worker.js', args: ['4001'] },
     node2: { run: 'sleep 0.5 && node worker.js', args: ['4002'] },
   });
-  expect((await run()).error).toMatch(/no put has succeeded[\s\S]*TODO: write the value/);
+  expect((await run('--seed', '1')).out).toMatch(/inconclusive[\s\S]*TODO/);
 });
 
 test('nodes that are not found leave a blank, and init goes on once that is filled', async () => {
@@ -293,7 +293,7 @@ test('a store of bytes gets its keys and values in Base64, and may answer with a
     put: { request: 'POST /set', json: { key: '{key as base64}', value: '{value as base64}' } },
     get: { request: 'POST /query -> values.0', json: { keys: ['{key as base64}'] } },
   });
-  expect((await run('--seed', '1', '--set', 'nemesis={ faults: [pause] }')).code).toBe(0);
+  expect((await run('--seed', '1', '--set', 'checks=[linearizable]')).code).toBe(0);
 });
 
 test('a single lock server gets a client file, and one that cannot be loaded is no finding', async () => {

@@ -68,7 +68,7 @@ describe.skipIf(!hasScript)('in a terminal (needs script from util-linux)', () =
       ['starts node1', enter],
       ['starts node2', `${clear}node server.js 4002${enter}`],
       ['How do clients use them?', enter],
-      ['With which requests?', down + enter],
+      ['With which requests?', enter],
       ['writes a value', `${clear}curl -X PUT localhost:4001/local/{key} -d {value}${enter}`],
       ['reads it', `${clear}GET /kv/{key}${enter}`],
       ['does not seem to replicate', enter],

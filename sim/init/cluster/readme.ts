@@ -51,7 +51,8 @@ export function describesCluster(): boolean {
   const readme = readmeText();
   return (
     words.cluster.test([name, description, keywords, readme.slice(0, 2_000)].join(' ')) ||
-    words.peers.test(readme)
+    words.peers.test(readme) ||
+    words.commit.test(headlineOfProject())
   );
 }
 
