@@ -28,8 +28,19 @@ export function kindOfFile(path: string, stats: Stats | undefined): string {
   return stats?.isFile() ? 'file' : stats?.isDirectory() ? 'folder' : 'nothing';
 }
 
+/** What single runs have read, by `runKeyOf`. That includes the runs without faults on whose measurements they build. */
+export type FilesByRun = Readonly<Record<string, FilesRead>>;
+
+interface Run {
+  readonly seed: string;
+  readonly fingerprint: string;
+}
+
+export const runKeyOf = ({ seed, fingerprint }: Run): string => `${seed} ${fingerprint}`;
+
 /** Collects what several runs have read. */
 export class FileLog {
+  readonly #byRun: Record<string, FilesRead> = {};
   readonly #files: Record<Aspect, Record<string, string>> = { contents: {}, listings: {}, lookups: {} };
 
   /** Undefined if nothing was read. */
@@ -49,6 +60,25 @@ export class FileLog {
 
   add(files: FilesRead | undefined): void {
     for (const aspect of aspects) Object.assign(this.#files[aspect], files?.[aspect]);
+  }
+
+  /** Adds what a job has read. */
+  addResult({
+    filesRead,
+    filesByRun,
+  }: {
+    readonly filesRead?: FilesRead;
+    readonly filesByRun?: FilesByRun;
+  } = {}): void {
+    this.add(filesRead);
+    Object.assign(this.#byRun, filesByRun);
+  }
+
+  /** What these runs have read. If that is unknown for one of them, as for a run that hung, it is what all runs have read. */
+  filesOf(runs: readonly Run[]): FilesRead | undefined {
+    const log = new FileLog();
+    for (const run of runs) log.add(this.#byRun[runKeyOf(run)] ?? this.files);
+    return log.files;
   }
 
   /** The paths that are in both, and differ. */
@@ -88,26 +118,56 @@ export const changedFiles = (files: FilesRead | undefined, folder: string): stri
     }
   });
 
-let ofThread: { readonly log: FileLog; readonly folder: string } | undefined;
+/** What the programs of a thread read. They see each path as it was when the first of them asked for it. */
+interface ThreadReads {
+  readonly folder: string;
+  readonly all: FileLog;
+  /** What the logs say, by real path. */
+  readonly known: Record<Aspect, Map<string, readonly [path: string, seen: string]>>;
+  ofRun?: FileLog | undefined;
+}
+
+let ofThread: ThreadReads | undefined;
 
 /** From now on, notes what the programs of this thread read in a new log. @param folder the folder of their scenario */
 export function startFileLog(folder: string): FileLog {
-  ofThread = { log: new FileLog(), folder };
-  return ofThread.log;
+  const known = { contents: new Map(), listings: new Map(), lookups: new Map() };
+  ofThread = { folder, all: new FileLog(), known };
+  return ofThread.all;
 }
 
-/** Does nothing unless this thread has a log. @param seen is only called then */
+/** Performs a run, and also returns what it has read. That is nothing unless this thread has a log. */
+export async function collectingReads<T>(run: () => Promise<T>): Promise<[T, FileLog]> {
+  const [thread, log] = [ofThread, new FileLog()];
+  if (thread !== undefined) thread.ofRun = log;
+  return [await run(), log];
+}
+
+/** What the current run has read so far. */
+export const readsOfRun = (): FilesRead | undefined => ofThread?.ofRun?.files;
+
+/** To be called when the current run builds on an earlier one, which has read these files. */
+export const inheritReads = (files: FilesRead | undefined): void => ofThread?.ofRun?.add(files);
+
+/**
+ * Must be called for every read, even if a cache answers it. Does nothing unless this thread has a log.
+ * @param seen is only called the first time
+ */
 export function noteRead(
   aspect: Aspect,
   realPath: string,
   origin: 'project' | 'installed',
   seen: () => string,
 ): void {
-  ofThread?.log.note(
-    aspect,
-    origin === 'project' ? relativePath(ofThread.folder, realPath) : realPath,
-    seen(),
-  );
+  if (ofThread === undefined) return;
+  const { folder, all, known, ofRun } = ofThread;
+  let entry = known[aspect].get(realPath);
+  if (entry === undefined) {
+    entry = [origin === 'project' ? relativePath(folder, realPath) : realPath, seen()];
+    known[aspect].set(realPath, entry);
+    all.note(aspect, ...entry);
+  }
+  ofRun?.note(aspect, ...entry);
 }
 
 /** `rules.py and 2 more`, for paths that differ. */

@@ -13,6 +13,7 @@ import type { Loaded } from '../../sweep/load/load.ts';
 import { asOwnRun } from '../../sweep/runner/attempts.ts';
 import { withReplies } from '../../sweep/runner/recorded-replies.ts';
 import {
+  missesLockPauses,
   type NamedRun,
   type ReproduceOptions,
   type Reproduction,
@@ -239,6 +240,12 @@ async function showResult(
     reproduce(subject, makingWayForShrinking(previewing({ ...options, search }, subject, context), stop)),
   );
   const { loaded, outcome, shrunkRun, fate, nondeterministic } = reproduction;
+  if (missesLockPauses(subject.failure, outcome))
+    context.terminal.say(
+      context.terminal.sayPalette.caution(
+        'warning: the failure was recorded with pauses at locks, which need objdump (install binutils), so the run may differ',
+      ),
+    );
   const hasFailed = outcome.verdict === 'failed';
   const finding: ReportedFinding = {
     ...reproduction.finding,

@@ -6,8 +6,8 @@ import type { Scene } from './scene.ts';
 const shownMax = 3;
 
 /**
- * Adds the pauses that may have let one operation in evidence overtake another: the more of those were under way, the better. If the
- * violation names no operations, adds the last pauses before it.
+ * Adds the pauses that may have let one operation in evidence overtake another, and prefers those during which most of these operations
+ * were under way. If the violation names no operations, adds the last pauses before it.
  */
 export function withLockPauses(
   steps: readonly CounterexampleStep[],

@@ -181,6 +181,7 @@ export function buildRun(given: Scenario, seed: Seed, catalogue: Catalogue, opti
   world.programs.exported.areCalled = callsFunctions(scenario);
   world.programs.processIds.mayChange = !isComparedSerially(scenario.workload);
   world.programs.hasLockPauses = scenario.lockPauses === true;
+  world.programs.lacksDisassembler = scenario.lacksDisassembler === true;
   checks.watch(world);
   // For a user's cluster, assume that it elects a leader. A built-in protocol needs no such guess, because it says which server leads.
   const leadership = isCluster(scenario) && !isBuiltIn(scenario, catalogue) ? 'elected' : 'none';

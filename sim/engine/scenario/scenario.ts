@@ -85,6 +85,11 @@ export interface Scenario {
   readonly buggify?: BuggifySpec;
   /** Whether threads of executables are paused at their locks, on machines with two processors. With `sometimes`, the seed decides. */
   readonly lockPauses?: true | 'sometimes';
+  /**
+   * Set to repeat a failure from a computer that lacks `objdump`. As there, `lockPauses` then gives machines two processors, but pauses no
+   * thread. Scenario files never have this field.
+   */
+  readonly lacksDisassembler?: true;
   /** Kinds of faults that have no effect. All other random choices stay the same. */
   readonly without?: readonly FaultKind[];
   /** The settings that each seed draws anew. This object has the values of the file, or their defaults. */

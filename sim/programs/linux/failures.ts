@@ -12,6 +12,7 @@ import { isCrashSignal, nameOfSignal, SIGABRT } from './processes/signals.ts';
 
 /** The status with which a shell says that it has not found a command. */
 const notFoundStatus = 127;
+const goPanicStatus = 2;
 
 /** What a shell reports as `$?` for a process that has ended. */
 export const statusOf = ({ termination }: LinuxProcess): number =>
@@ -65,21 +66,42 @@ export class FailureTrail {
 
 /**
  * The error of the disk because of which a process has given up, if any. `abort` is a deliberate end, but any other crash may be the damage
- * that an ignored error has done.
+ * that an ignored error has done. A process only fails because of an error that it, or a child that has ended, has got, or that it names.
  */
 export function diskErrorBehind(
   process: LinuxProcess,
-  { diskError, host }: LinuxKernel,
+  { diskErrors: ofAll, host }: LinuxKernel,
   lastLines: readonly string[],
 ): unknown {
   const status = statusOf(process);
   const aborts = status === 128 + SIGABRT;
-  if ((hasCrashed(process) && !aborts) || mistakeText.test(lastLines.at(-1) ?? '')) return undefined;
-  const reason = host.reasonToGiveUp(givingUpMs);
-  if (reason !== undefined || diskError === undefined || status === 0) return reason;
+  const lastLine = lastLines.at(-1) ?? '';
+  if ((hasCrashed(process) && !aborts) || mistakeText.test(lastLine)) return undefined;
+  const { latest, hasFailedToStore } =
+    status === 0 || diskErrorText.test(lastLine) ? ofAll : process.diskErrors;
+  const reason = hasFailedToStore ? host.reasonToGiveUp(givingUpMs) : undefined;
+  if (reason !== undefined || latest === undefined || status === 0) return reason;
   // Any other error only explains a failure that follows at once, and an `abort` that names it.
-  const isRecent = host.run.nowUs < diskError.atUs + 1000 * givingUpMs;
-  return isRecent && (!aborts || diskErrorText.test(lastLines.join('\n'))) ? diskError.error : undefined;
+  const isRecent = host.run.nowUs < latest.atUs + 1000 * givingUpMs;
+  return isRecent && (!aborts || diskErrorText.test(lastLines.join('\n'))) ? latest.error : undefined;
+}
+
+/** Notices when Go's runtime ends a program for a mistake. Its last lines do not show that, since the stacks of goroutines follow the reason. */
+export class GoMistakes {
+  #isReasonMistake = false;
+  #reportedUs = Number.NEGATIVE_INFINITY;
+
+  noteLine(line: string, nowUs: number): void {
+    if (/^(panic|fatal error): /.test(line))
+      this.#isReasonMistake = /^(panic: runtime|fatal) error/.test(line);
+    else if (this.#isReasonMistake && /^goroutine \d+ /.test(line)) this.#reportedUs = nowUs;
+  }
+
+  /** Whether a process that has just ended has done so with such a report. */
+  haveEnded(process: LinuxProcess, nowUs: number): boolean {
+    const isOfPanic = [goPanicStatus, 128 + SIGABRT].includes(statusOf(process));
+    return isOfPanic && nowUs < this.#reportedUs + 1000 * givingUpMs;
+  }
 }
 
 /** A command or a file that a process has not found, although that is no fault of its own. */

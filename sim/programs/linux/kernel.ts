@@ -24,6 +24,7 @@ import { Zygote } from './managed/zygote.ts';
 import { type IpStack, LinuxTcpSocket } from './network/tcp.ts';
 import type { UnixDomain } from './network/unix.ts';
 import { codeAt } from './processes/binaries.ts';
+import { DiskErrorsSeen } from './processes/disk-errors.ts';
 import { type KernelFacilities, LinuxProcess, type LinuxThread } from './processes/process.ts';
 import { SharedMemory } from './processes/shared-memory.ts';
 import {
@@ -88,8 +89,8 @@ export class LinuxKernel implements KernelFacilities {
   readonly locks = { whole: new LockTable(), ranges: new LockTable() };
   readonly ip: IpStack;
   readonly unix: UnixDomain;
-  /** The last error that a fault of the disk has caused, and when. */
-  diskError: { readonly error: unknown; readonly atUs: number } | undefined;
+  /** Those of all its processes. */
+  readonly diskErrors = new DiskErrorsSeen();
   /** Is called when a process has ended. */
   onTermination: (process: LinuxProcess) => void = () => {};
   /** Absent unless the run judges single requests. */
@@ -173,7 +174,7 @@ export class LinuxKernel implements KernelFacilities {
     this.lockPauses?.countCall(thread);
     thread.process.goMonitor?.countCall();
     const handler = this.#handlers[kind];
-    const result = this.resultOf(() =>
+    const result = this.resultOf(thread.process, () =>
       handler
         ? handler(thread, ...args)
         : this.unsupportedCalls.reject(`the system call ${callNames[kind] ?? kind}`),
@@ -187,7 +188,8 @@ export class LinuxKernel implements KernelFacilities {
     return result;
   }
 
-  resultOf<T>(part: () => T): T | number {
+  resultOf<T>(caller: LinuxProcess, part: () => T): T | number {
+    const { failuresToStore } = this.host;
     try {
       return part();
     } catch (error) {
@@ -196,8 +198,11 @@ export class LinuxKernel implements KernelFacilities {
       // A kill has hit in the middle of the call, so nobody gets its result.
       if (!this.host.isRunning) return 0;
       if (!isDiskError(error)) throw error;
-      this.diskError = { error, atUs: this.host.run.nowUs };
+      for (const { diskErrors } of [this, caller]) diskErrors.latest = { error, atUs: this.host.run.nowUs };
       return failureResult(error.code === 'full' ? 'ENOSPC' : 'EIO');
+    } finally {
+      if (this.host.failuresToStore > failuresToStore)
+        for (const { diskErrors } of [this, caller]) diskErrors.hasFailedToStore = true;
     }
   }
 
@@ -222,6 +227,7 @@ export class LinuxKernel implements KernelFacilities {
     const { pid, parent, termination } = process;
     const { handler, flags = 0 } = parent?.actionOf(SIGCHLD) ?? {};
     if (termination !== undefined) {
+      parent?.diskErrors.add(process.diskErrors);
       for (const child of this.processes.values()) {
         if (child.parent === process) {
           child.parent = undefined;

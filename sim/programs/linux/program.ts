@@ -15,6 +15,7 @@ import {
   errorOf,
   FailureTrail,
   failsMachine,
+  GoMistakes,
   hasCrashed,
   missingBehind,
   nameOf,
@@ -62,6 +63,7 @@ class RunningCommand {
   readonly #writers: LineWriter[] = [];
   #lastLines: string[] = [];
   readonly #trail = new FailureTrail();
+  readonly #goMistakes = new GoMistakes();
   #isStopping = false;
   #isCrash = false;
 
@@ -89,7 +91,7 @@ class RunningCommand {
     host.clock.after(0, () =>
       kernel.scheduler.enter(() => {
         const request = { path: '/bin/sh', argv: ['sh', '-c', program.script, 'sh', ...options.argv], env };
-        const result = kernel.resultOf(() =>
+        const result = kernel.resultOf(this.#main, () =>
           execute(kernel, { process: this.#main, id: this.#main.pid }, request),
         );
         if (result === failureResult('ENOENT'))
@@ -133,6 +135,7 @@ class RunningCommand {
     const monitor = new MonitorLines();
     const writer = new LineWriter((line) => {
       this.#lastLines = [...this.#lastLines, line].slice(-lastLinesCount);
+      this.#goMistakes.noteLine(line, host.run.nowUs);
       try {
         if (monitor.take(line, onLine !== undefined)) return;
       } catch (error) {
@@ -158,9 +161,11 @@ class RunningCommand {
     const isFatal = culprit !== undefined && (process === this.#main || failsMachine(process, isLast));
     if (isFatal || isLast) for (const writer of this.#writers) writer.flush();
     const mayGiveUp = (isFatal || (isLast && !this.#isStopping)) && this.#options.takesEnd === undefined;
-    const diskError = mayGiveUp
-      ? diskErrorBehind(culprit ?? process, this.#kernel, this.#lastLines)
-      : undefined;
+    const cause = culprit ?? process;
+    const diskError =
+      mayGiveUp && !this.#goMistakes.haveEnded(cause, run.nowUs)
+        ? diskErrorBehind(cause, this.#kernel, this.#lastLines)
+        : undefined;
     // The world knows what to do with a program that gives up because of its disk.
     if (diskError !== undefined) this.#host.uncaught(diskError);
     else if (isFatal) this.#fail(culprit);

@@ -7,6 +7,7 @@ import { createHash } from 'node:crypto';
 import { existsSync, readdirSync, readFileSync, realpathSync, statSync } from 'node:fs';
 import { dirname, join, sep } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { getOrCreate } from '../../check/collections.ts';
 import { hashOfContent, noteRead } from '../../platform/files-read.ts';
 import { packageRoot, resolveOwn } from '../../platform/installation.ts';
 import { isOwnOutput, withoutOwnOutput } from '../../platform/own-output.ts';
@@ -60,8 +61,7 @@ export class Project {
   /** The folder of the package that the program belongs to. */
   readonly #package: string;
   readonly #known = new Map<string, ProjectContent | undefined>();
-  /** The paths whose contents have been noted as read. */
-  readonly #noted = new Set<string>();
+  readonly #nearestPlaces = new Map<string, string>();
   readonly #paths = new Map<string, string>();
   readonly #files = new Map<string, string>();
 
@@ -114,21 +114,25 @@ export class Project {
         path,
         unguarded(() => this.#read(path)),
       );
-    return this.#known.get(path);
+    const content = this.#known.get(path);
+    if (this.isCoveredByHash(path)) return content;
+    const kind = content === undefined ? 'nothing' : Array.isArray(content) ? 'folder' : 'file';
+    unguarded(() => noteRead('lookups', this.#nearestPlaceOf(path), 'project', () => kind));
+    // The root lists this folder, even if it lies further up.
+    if (path === '/') this.find('/node_modules');
+    return content;
   }
 
   /** To be called when a program opens a file that `find` has supplied, or lists such a folder. */
   noteRead(path: string): void {
-    if (this.#noted.has(path) || this.isCoveredByHash(path)) return;
-    this.#noted.add(path);
+    if (this.isCoveredByHash(path)) return;
     const content = this.find(path);
     if (content === undefined) return;
-    unguarded(() => {
-      const place = this.#nearestPlaceOf(path);
-      if (content instanceof Uint8Array) noteRead('contents', place, 'project', () => hashOfContent(content));
-      // The root also lists the packages of the folders above it.
-      else noteRead('listings', place, 'project', () => hashOfContent(read(place) ?? []));
-    });
+    const place = this.#nearestPlaceOf(path);
+    const isFile = content instanceof Uint8Array;
+    // A folder is listed anew, because the `content` of the root also has the packages of the folders above it.
+    const hash = () => hashOfContent(isFile ? content : (read(place) ?? []));
+    unguarded(() => noteRead(isFile ? 'contents' : 'listings', place, 'project', hash));
   }
 
   /** Whether the hash of the program stands for a path, so that reading it need not be noted. */
@@ -173,17 +177,15 @@ export class Project {
   }
 
   #nearestPlaceOf(path: string): string {
-    const places = this.#placesOf(path);
-    return places.find((place) => existsSync(place)) ?? places[0]!;
+    return getOrCreate(this.#nearestPlaces, path, () => {
+      const places = this.#placesOf(path);
+      return places.find((place) => existsSync(place)) ?? places[0]!;
+    });
   }
 
   #read(path: string): ProjectContent | undefined {
-    if (this.isCoveredByHash(path)) return this.#readNearest(path);
-    const place = this.#nearestPlaceOf(path);
-    const content = path !== '/' && isOwnOutput(place) ? undefined : this.#readNearest(path);
-    const kind = content === undefined ? 'nothing' : Array.isArray(content) ? 'folder' : 'file';
-    noteRead('lookups', place, 'project', () => kind);
-    return content;
+    const isHidden = path !== '/' && !this.isCoveredByHash(path) && isOwnOutput(this.#nearestPlaceOf(path));
+    return isHidden ? undefined : this.#readNearest(path);
   }
 
   #readNearest(path: string): ProjectContent | undefined {

@@ -56,6 +56,8 @@ export interface Failure {
   };
   /** Which of `program.files` have changed since. Loading the failure with its program adds this. */
   readonly changedFiles?: readonly string[];
+  /** Set if the runs were meant to pause threads at their locks, but their computer lacked `objdump`. */
+  readonly lackedDisassembler?: true | undefined;
   /** The servers that ran, with their replies if the runs could be repeated to record them. */
   readonly services?: Servers | undefined;
   /** The untracked env files around the scenario. Their values are masked in the file, and restored when it is read. */
@@ -210,6 +212,7 @@ const Stored = z.object({
       .optional(),
     files: z.object({ contents: byPath, listings: byPath, lookups: byPath }).optional(),
   }),
+  lackedDisassembler: z.literal(true).optional(),
   envFiles: z.record(word, word).optional(),
   seed: word,
   /** See `hashOfSeeds`. */
@@ -300,11 +303,15 @@ export interface FailureSource extends Omit<Failure['scenario'], 'value'> {
   readonly services?: Servers | undefined;
 }
 
-/** The field of a failure file or a report that says what the runs of a program have read. */
+/** The field of a report that says what the runs of a program have read. */
 export function filesOf({ filesRead }: Pick<FailureSource, 'filesRead'>): { readonly files?: FilesRead } {
   const files = filesRead?.files;
   return files === undefined ? {} : { files };
 }
+
+/** Whether a run was meant to pause threads at their locks, but could not find those. */
+export const lacksDisassembler = ({ missingFeatures = [] }: Outcome): boolean =>
+  missingFeatures.some(({ kind }) => kind === 'disassembler');
 
 /** Whether the program is as it was when a failure was recorded, with all the files that it has read. */
 export const hasSameProgram = (
@@ -388,11 +395,14 @@ export async function saveFailure(
   const { name, file, hash, set, owner, scenario, programHash, modules, builds, services } = source;
   const { seed, verdict, violations, fingerprint, events } = outcome;
   const envFiles = runsProcesses(scenario.machines) ? envHashesIn(dirname(file)) : {};
+  const runs = shrunk === undefined ? [outcome] : [outcome, shrunk.outcome];
+  const files = source.filesRead?.filesOf(runs);
   const failure = {
     // With an absolute path, a copy of the project would replay the program of the original.
     scenario: { name, file: near(file), hash, set, owner, value: scenario },
     seed,
-    program: { hash: programHash, modules, ...(builds && { builds }), ...filesOf(source) },
+    program: { hash: programHash, modules, ...(builds && { builds }), ...(files && { files }) },
+    ...(runs.some(lacksDisassembler) && { lackedDisassembler: true as const }),
     ...(Object.keys(envFiles).length > 0 && { envFiles }),
     verdict,
     violations,

@@ -181,13 +181,18 @@ export async function loadFromValue(
   return createLoaded(name, file, scenario, resolved);
 }
 
+interface LoadedFailure {
+  readonly failure: Failure;
+  readonly original: Loaded;
+}
+
 /**
  * Loads a failure file, and the scenario of its original run. That scenario pins its seed and expects to pass, so it fails as
  * long as the bug exists.
  * @throws FailureFileError the file cannot be read, or only a test can repeat it
  * @throws ModuleError its program cannot be loaded, or it names something that no longer exists
  */
-export async function loadFailure(file: string): Promise<{ failure: Failure; original: Loaded }> {
+export async function loadFailure(file: string): Promise<LoadedFailure> {
   const failure = await readFailure(file);
   const { scenario, seed, violations, test } = failure;
   if (test !== undefined) {
@@ -227,7 +232,20 @@ export async function loadFailure(file: string): Promise<{ failure: Failure; ori
   const problems = missingFrom(original.catalogue, value).map((details): Problem => ({ file, ...details }));
   if (problems.length > 0) throw new ModuleError(problems);
   checkServers(file, home, [value, failure.shrunk?.scenario ?? value], original.catalogue);
-  return { failure: { ...compared, scenario: { ...scenario, file: home } }, original };
+  const loaded = { failure: { ...compared, scenario: { ...scenario, file: home } }, original };
+  return failure.lackedDisassembler && hasSameProgram(compared, original)
+    ? withoutDisassembler(loaded)
+    : loaded;
+}
+
+/** Keeps the runs of a failure from pausing threads, which the computer that has recorded them could not do. */
+function withoutDisassembler({ failure, original }: LoadedFailure): LoadedFailure {
+  const changed = <Run extends { readonly scenario: Scenario }>(run: Run): Run => ({
+    ...run,
+    scenario: { ...run.scenario, lacksDisassembler: true },
+  });
+  const { shrunk } = failure;
+  return { failure: { ...failure, ...(shrunk && { shrunk: changed(shrunk) }) }, original: changed(original) };
 }
 
 /** @throws FailureFileError the runs of a failure name servers that the protocol no longer has */

@@ -62,7 +62,11 @@ async function maelstromNode(
   from: string,
 ): Promise<Resolved> {
   const { maelstromProtocol } = await import('../../../scenarios/maelstrom/node.ts');
-  const { start, module, realTime } = await nodeProgram(path, from, splitModulePath(name).path);
+  const { start, module, realTime, hasExecutables } = await nodeProgram(
+    path,
+    from,
+    splitModulePath(name).path,
+  );
   const protocol = maelstromProtocol((host, handleLine) => {
     const onLine = (line: string) => {
       try {
@@ -76,18 +80,16 @@ async function maelstromNode(
   });
   const protocols = new Map(catalogue.protocols).set(name, protocol);
   return {
-    catalogue: { ...catalogue, protocols },
+    catalogue: { ...catalogue, protocols, ...(hasExecutables && { hasExecutables }) },
     module: { ...module, exports: {} },
     ...(realTime && { realTime }),
   };
 }
 
+type NodeProgram = LoadedProgram & Pick<Resolved, 'realTime'> & Pick<Catalogue, 'hasExecutables'>;
+
 /** @param written the path as the scenario has it */
-async function nodeProgram(
-  path: string,
-  from: string,
-  written: string,
-): Promise<LoadedProgram & { readonly realTime?: RealTime }> {
+async function nodeProgram(path: string, from: string, written: string): Promise<NodeProgram> {
   const { goLaunchAt, isGoPath } = await import('../../programs/commands/go.ts');
   if (isGoPath(resolve(from, path))) {
     const { asEntryError, loadLaunch } = await import('./programs.ts');
@@ -107,7 +109,7 @@ async function nodeProgram(
 }
 
 /** Undefined if the simulated Linux is not available: on this computer, or for a script that starts Node or Go. */
-async function onSimulatedLinux(file: string, path: string): Promise<LoadedProgram | undefined> {
+async function onSimulatedLinux(file: string, path: string): Promise<NodeProgram | undefined> {
   const { isLinuxAvailable, loadLinuxProgram } = await import('../../programs/linux/load.ts');
   const { linuxLaunchOf } = await import('../../programs/linux/command/launch.ts');
   const { asEntryError } = await import('./programs.ts');
@@ -117,7 +119,7 @@ async function onSimulatedLinux(file: string, path: string): Promise<LoadedProgr
     Promise.reject(asEntryError(error, path, ['protocol'])),
   );
   // Workers and replays find the program again by this path.
-  return { ...program, module: { ...program.module, file } };
+  return { ...program, module: { ...program.module, file }, hasExecutables: true };
 }
 
 /** Whether Node runs the file: because a script says so in its first line, or else because of its name. */

@@ -7,7 +7,7 @@ import type { Coverage } from '../../engine/search/coverage.ts';
 import type { ShrinkBudget } from '../../engine/search/shrink/budget.ts';
 import type { ShrinkProgress } from '../../engine/search/shrink/shrinker.ts';
 import type { Shrunk } from '../../engine/search/shrink/shrunk.ts';
-import type { FilesRead } from '../../platform/files-read.ts';
+import type { FilesByRun, FilesRead } from '../../platform/files-read.ts';
 import type { Transcripts } from '../../programs/databases/replies.ts';
 import type { Servers } from '../../programs/databases/server-facts.ts';
 import type { LiveJob, LiveView } from './live-job.ts';
@@ -79,8 +79,10 @@ export interface JobResult {
   /** The places of functions that the worker called for the first time. This depends on what it has done before. */
   readonly newCode?: readonly string[];
   readonly outcome: Outcome;
-  /** What the programs have read in this worker so far. Its earlier runs count, since this one builds on what they have measured. */
+  /** What the programs have read in this worker so far. For a study, it is what they have read while they were measured. */
   readonly filesRead?: FilesRead;
+  /** What the original and the shrunk run have read, if they have failed. */
+  readonly filesByRun?: FilesByRun;
   readonly calibration?: Calibration;
   readonly live?: LiveView;
   readonly replies?: Transcripts;

@@ -65,7 +65,7 @@ export async function work(job: Job, context: JobContext): Promise<JobResult> {
   const performed = await performJob(job, { scenario, catalogue, realTime }, context.heartbeat);
   loaded.fileLog.add(job.study?.filesRead);
   const filesRead = shared.programs === undefined ? undefined : loaded.fileLog.files;
-  const result = filesRead === undefined ? performed : { ...performed, filesRead };
+  const result = filesRead === undefined ? performed : { filesRead, ...performed };
   return job.coverage ? { ...result, coverage: measured || meter!.lines(module) } : result;
 }
 

@@ -60,7 +60,7 @@ export class Journal {
     return withKnownResults(runner, {
       resultOf: (loaded, job) => {
         const result = this.#known.get(keyOf(loaded, job));
-        loaded.filesRead?.add(result?.filesRead);
+        loaded.filesRead?.addResult(result);
         return result;
       },
       onNew: (loaded, job, result) => {

@@ -16,6 +16,7 @@ import { causeOf, focusedOn } from '../../engine/run/judging/causes.ts';
 import { planOf } from '../../engine/run/plan.ts';
 import { runsProcesses } from '../../engine/scenario/machines/spec.ts';
 import { sizeOf } from '../../engine/search/shrink/shrunk.ts';
+import { collectingReads } from '../../platform/files-read.ts';
 import { collectingReplies } from '../../programs/databases/replies.ts';
 import type { RealTime } from '../../programs/process/real-time.ts';
 import { LoopError } from '../../sandbox/guards/endless-loop.ts';
@@ -41,6 +42,15 @@ const memories = new WeakMap<Catalogue, RunMemory>();
 
 export async function performJob(job: Job, program: Program, heartbeat?: Heartbeat): Promise<JobResult> {
   const runs = new JobRuns(job, program, heartbeat);
+  return runs.withFiles(await resultOf(job, program, runs, heartbeat));
+}
+
+async function resultOf(
+  job: Job,
+  program: Program,
+  runs: JobRuns,
+  heartbeat?: Heartbeat,
+): Promise<JobResult> {
   const { scenario, catalogue, realTime } = program;
   const { seed, settings, twice } = job;
   if (heartbeat !== undefined && runsProcesses(scenario.machines)) heartbeat.activity = '';
@@ -149,15 +159,22 @@ class JobRuns {
     if (job.mutant === undefined) memories.set(program.catalogue, this.#memory);
     const { calibrationCache } = this.#memory.caches;
     if (job.study !== undefined && !calibrationCache.has(program.scenario))
-      calibrationCache.set(program.scenario, job.study.calibration);
+      calibrationCache.adopt(program.scenario, job.study.calibration, job.study.filesRead);
   }
 
   /** Begins the job's seed, which measures the system first, and stops it at once. */
   async study(): Promise<JobResult> {
     const { scenario } = this.#program;
     const outcome = await this.simulate(scenario, this.#job.seed, () => ({ untilUs: 0 }));
-    const calibration = this.#memory.caches.calibrationCache.get(scenario);
-    return { outcome, ...(calibration && { calibration }) };
+    const cache = this.#memory.caches.calibrationCache;
+    const [calibration, filesRead] = [cache.get(scenario), cache.filesRead.get(scenario)];
+    return { outcome, ...(calibration && { calibration }), ...(filesRead && { filesRead }) };
+  }
+
+  /** Adds what the failed runs of a result have read. */
+  withFiles(result: JobResult): JobResult {
+    const filesByRun = this.#memory.filesOf(result);
+    return filesByRun === undefined ? result : { ...result, filesByRun };
   }
 
   /** Whether the failure of this job is worth remembering, and follows from its scenario and its seed alone. */
@@ -205,10 +222,14 @@ class JobRuns {
     return { outcome, replies };
   }
 
-  simulate(scenario: Scenario, seed: string, options: () => RunOptions): Promise<Outcome> {
+  async simulate(scenario: Scenario, seed: string, options: () => RunOptions): Promise<Outcome> {
     const { catalogue, hooks, realTime } = this.#program;
     const all = () => Object.assign({}, this.#memory.caches, { remember: this.#remember }, hooks, options());
-    return runGuarded(scenario, seed, catalogue, all, this.#heartbeat, realTime);
+    const [outcome, log] = await collectingReads(() =>
+      runGuarded(scenario, seed, catalogue, all, this.#heartbeat, realTime),
+    );
+    if (outcome.verdict === 'failed') this.#memory.keepFiles(outcome, log.files);
+    return outcome;
   }
 }
 

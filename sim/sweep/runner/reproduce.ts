@@ -21,6 +21,7 @@ import {
   hasSameProgram,
   isSameFailedRun,
   type KeptShrunk,
+  lacksDisassembler,
   readFailure,
 } from '../findings/failure-file.ts';
 import { fateOf, isOtherFailure, likenessOf } from '../findings/fate.ts';
@@ -182,7 +183,7 @@ async function searchFor(subject: NamedRun, options: ReproduceOptions): Promise<
     : undefined;
   const shortest = shrunk ?? original;
   if (shortest === undefined) throw options.signal.reason;
-  if (failure !== undefined && shortest.sighting !== 'same' && lacksDisassembler(shortest.outcome))
+  if (shortest.sighting !== 'same' && missesLockPauses(failure, shortest.outcome))
     throw new CannotTell(
       'cannot replay this failure here: it pauses threads at their locks, which needs objdump (install binutils)',
     );
@@ -199,9 +200,9 @@ async function searchFor(subject: NamedRun, options: ReproduceOptions): Promise<
   return { shrunk, original, timings, ordinary: plan && (await searchScenario(subject, plan, options)) };
 }
 
-/** Whether a run was meant to pause threads at their locks, but could not find those. */
-const lacksDisassembler = ({ missingFeatures = [] }: Outcome): boolean =>
-  missingFeatures.some(({ kind }) => kind === 'disassembler');
+/** Whether the recorded runs of a failure could pause threads at their locks, whereas this repeat could not. */
+export const missesLockPauses = (failure: Failure | undefined, repeat: Outcome): boolean =>
+  failure !== undefined && !failure.lackedDisassembler && lacksDisassembler(repeat);
 
 /** Why a run that does not fail proves nothing. */
 const whyInconclusive = (fate: FailureFate, { timings, ordinary }: Search): readonly SweepReason[] => {
@@ -320,7 +321,7 @@ function differences(
     before === undefined ||
     now === undefined ||
     before.fingerprint === now.fingerprint ||
-    lacksDisassembler(now)
+    missesLockPauses(failure, now)
       ? []
       : [{ seed: now.seed, fingerprints: [before.fingerprint, now.fingerprint] }],
   );

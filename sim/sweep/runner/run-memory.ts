@@ -2,7 +2,15 @@
  * What a thread remembers of the runs of one program, so that examining, shrinking and saving a failure need not repeat them.
  * Runs are deterministic, so it never changes a result.
  */
-import type { RunOptions, Scenario } from '../../engine/index.ts';
+import type { Outcome, RunOptions, Scenario } from '../../engine/index.ts';
+import type { Calibration } from '../../engine/run/settings/calibration.ts';
+import {
+  type FilesByRun,
+  type FilesRead,
+  inheritReads,
+  readsOfRun,
+  runKeyOf,
+} from '../../platform/files-read.ts';
 import type { JobResult } from './job-data.ts';
 
 /** The original and the shrunk run of a failure, and a few that the sweep has come across meanwhile. */
@@ -10,15 +18,56 @@ const failuresMax = 8;
 
 const keyOf = (scenario: Scenario, seed: string): string => JSON.stringify([seed, scenario]);
 
+/** Shrinking meets many failures after the one that it ends with. */
+const fileListsMax = 256;
+
+/** Holds what earlier runs have found out about each scenario. A run that uses this depends on the files that those have read. */
+class MeasurementCache<Value> extends WeakMap<Scenario, Value> {
+  readonly filesRead = new WeakMap<Scenario, FilesRead | undefined>();
+
+  override get(scenario: Scenario): Value | undefined {
+    inheritReads(this.filesRead.get(scenario));
+    return super.get(scenario);
+  }
+
+  override set(scenario: Scenario, value: Value): this {
+    return value !== undefined && super.get(scenario) === value
+      ? this
+      : this.adopt(scenario, value, readsOfRun());
+  }
+
+  /** Like `set`, for what has been measured elsewhere. */
+  adopt(scenario: Scenario, value: Value, files: FilesRead | undefined): this {
+    this.filesRead.set(scenario, files);
+    return super.set(scenario, value);
+  }
+}
+
 export class RunMemory {
   /** The seeds of a sweep, and the attempts of shrinking, share the plan of their search method and their fault-free runs. */
   readonly caches = {
-    methodCache: new WeakMap(),
-    calibrationCache: new WeakMap(),
-    readinessCache: new WeakMap(),
-    endingsCache: new WeakMap(),
+    methodCache: new MeasurementCache<unknown>(),
+    calibrationCache: new MeasurementCache<Calibration>(),
+    readinessCache: new MeasurementCache<number | undefined>(),
+    endingsCache: new MeasurementCache<Scenario>(),
   } satisfies RunOptions;
   readonly #failures = new Map<string, JobResult>();
+  readonly #filesByRun = new Map<string, FilesRead>();
+
+  /** Remembers what a failed run has read. */
+  keepFiles(outcome: Outcome, files: FilesRead | undefined): void {
+    if (files !== undefined) this.#filesByRun.set(runKeyOf(outcome), files);
+    if (this.#filesByRun.size > fileListsMax) this.#filesByRun.delete(this.#filesByRun.keys().next().value!);
+  }
+
+  /** What the failed runs of a result have read, as far as that is remembered. */
+  filesOf({ outcome, shrunk }: JobResult): FilesByRun | undefined {
+    const entries = [outcome, shrunk?.outcome ?? outcome]
+      .map(runKeyOf)
+      .filter((key) => this.#filesByRun.has(key))
+      .map((key) => [key, this.#filesByRun.get(key)!]);
+    return entries.length === 0 ? undefined : Object.fromEntries(entries);
+  }
 
   /** The recorded result of a run that has failed recently. */
   failureOf(scenario: Scenario, seed: string): JobResult | undefined {

@@ -244,7 +244,7 @@ async function runBatches(
         freeMs.push(performance.now());
         if (branches !== undefined) observed[place] = result.outcome;
         const outcome = withPlaces(branches ? withoutObserved(result.outcome) : result.outcome, loaded);
-        const { filesRead: _, ...kept } = result;
+        const { filesRead: _, filesByRun: __, ...kept } = result;
         batch[place] = { ...kept, outcome: spillFile.add(outcome) };
         options.onOutcome?.(outcome);
         for (const failure of failures.after(place, outcome)) options.onFailure?.(failure);

@@ -78,7 +78,7 @@ export class WorkerPool implements JobRunner {
       ...batch,
       shared: this.#shared,
       onResult(index, result: JobResult) {
-        loaded.filesRead?.add(result.filesRead);
+        loaded.filesRead?.addResult(result);
         batch.onResult(index, result);
       },
       onAborted(index, abort) {

@@ -122,7 +122,7 @@ describe.skipIf(!canRunExecutables)(`an executable (${withoutExecutables})`, () 
     expect(n).toEqual(['10.0.0.2', 'none']);
   });
 
-  test('finds a machine that is down neither in /etc/hosts nor in the DNS, if names vanish', async () => {
+  test('only finds others in the DNS if names vanish, so that no cached /etc/hosts outlives them', async () => {
     const run = script(
       'look.sh',
       'while sleep 1; do echo $(grep -c other /etc/hosts) $(getent hosts other | wc -l); done',
@@ -133,7 +133,7 @@ describe.skipIf(!canRunExecutables)(`an executable (${withoutExecutables})`, () 
       await sim.sleep('1s');
     };
     const { n } = await outputsOf({ n: run, other: 'sleep 1000' }, body, { linux: { vanishingNames: true } });
-    expect(n).toEqual(['1 1', '0 0']);
+    expect(n).toEqual(['0 1', '0 0']);
   });
 
   test('meets TIME_WAIT and a full accept queue as on real Linux, if these choices are on', async () => {
@@ -194,6 +194,49 @@ except OSError: os.abort()`,
       disk: { capacity: '10KB' },
     });
     expect(n).toEqual(['False 0', 'True', 'False 0']);
+  });
+
+  const goPanic = (reason: string) =>
+    `sync(); print("${reason}\\n\\ngoroutine 1 [running]:" + "\\nmain.main()" * 9, file=sys.stderr); sys.exit(2)`;
+  const inChild = (rest: string) => `if os.fork() == 0: sync(); ${rest}`;
+
+  test.each([
+    ['it panics on purpose, as Go does', goPanic('panic: failed to save'), 'passed'],
+    [
+      'a child that has got the error has ended',
+      `${inChild('sys.exit()')}\nos.wait(); sys.exit(1)`,
+      'passed',
+    ],
+    [
+      'it names the error of another process',
+      `${inChild('time.sleep(99)')}\ntime.sleep(1); sys.exit("Input/output error")`,
+      'passed',
+    ],
+    ["Go's runtime ends it for a mistake", goPanic('panic: runtime error: index out of range'), 'failed'],
+    ["Go's runtime ends it for a fatal error", goPanic('fatal error: concurrent map writes'), 'failed'],
+    [
+      'only another process has got the error',
+      `${inChild('time.sleep(99)')}\ntime.sleep(0.1); sys.exit(1)`,
+      'failed',
+    ],
+  ])('ends after a failed sync, where %s', async (_, ending, verdict) => {
+    const run = script(
+      'ending.py',
+      `import os, sys, time
+def sync():
+    fd = os.open("/data/a", os.O_WRONLY | os.O_CREAT)
+    os.write(fd, b"x")
+    try: os.fsync(fd)
+    except OSError: pass
+time.sleep(0.5)
+${ending}`,
+    );
+    const outputs = outputsOf({ n: run }, async (sim) => {
+      sim.fault({ disk: { targets: ['n'], 'failed-sync': true } });
+      await sim.sleep('1800ms');
+    });
+    if (verdict === 'passed') await outputs;
+    else await expect(outputs).rejects.toThrow(/exited with status [12]/);
   });
 
   test('writes only whole sectors with O_DIRECT, and hears of a failed sync on each open file', async () => {

@@ -85,6 +85,18 @@ describe.skipIf(!canRunExecutables)(`pauses at locks (${withoutExecutables})`, (
     expect([code, out]).toEqual([exitCodes.ok, expect.stringContaining('was paused')]);
   });
 
+  test('are left out of a replay if the failure was recorded without objdump, and a replay without it says so', async () => {
+    const file = scenarioOf('doomed', '"./counter fixed & sleep 0.9; exit 1"', 'lockPauses: true');
+    const run = ['run', file, '--seed', '1', '--no-shrink'];
+    const replayOf = ({ out }: { out: string }) => /replay: skerry (.*)/.exec(out)![1]!.split(' ');
+    const withoutPauses = replayOf(await withoutObjdump(...run));
+    expect(await start(withoutPauses).ended).toMatchObject({ code: exitCodes.violation, error: '' });
+    expect(await withoutObjdump(...replayOf(await start(run).ended))).toMatchObject({
+      code: exitCodes.violation,
+      error: expect.stringContaining('need objdump'),
+    });
+  });
+
   test('need objdump, and a pass says so', async () => {
     const file = scenarioOf('blind', './counter', 'lockPauses: true');
     const { code, out } = await withoutObjdump('run', file, '--seeds', '2');

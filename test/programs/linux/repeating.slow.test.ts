@@ -1,6 +1,6 @@
 /** What counts as the program of a run, and what it cannot see. */
 import { execFileSync } from 'node:child_process';
-import { existsSync, readdirSync } from 'node:fs';
+import { existsSync, readdirSync, readFileSync, realpathSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { exitCodes } from '../../../sim/cli/exit.ts';
@@ -52,6 +52,21 @@ describe.skipIf(!canRunExecutables)(`the files of executables (${withoutExecutab
       code: exitCodes.violation,
       error: expect.stringContaining('was recorded (../node_modules/rules/main)'),
     });
+  });
+
+  test('of a failure are those that its own run has read, whichever seeds ran before', async () => {
+    const skerry = project(
+      'own',
+      'name=$(od -An -N4 -tx4 /dev/urandom | tr -d " "); test -e "drawn-$name"; exit 1',
+    );
+    const filesAfter = async (seeds: string) => {
+      rmSync(join(folder, 'own/.skerry'), { recursive: true, force: true });
+      await skerry(`run ${seeds} --jobs 1`);
+      return JSON.parse(readFileSync(join(folder, 'own', savedIn('own')), 'utf8'));
+    };
+    const { seed, program } = await filesAfter('--seeds 4');
+    expect(program.files.contents).toHaveProperty([realpathSync('/usr/bin/od')]);
+    expect((await filesAfter(`--seed ${seed}`)).program.files).toEqual(program.files);
   });
 
   test('make shards conflict if both have read them, and not otherwise', async () => {

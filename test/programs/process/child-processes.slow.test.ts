@@ -47,6 +47,11 @@ test.skipIf(!canRunExecutables)(
   },
 );
 
+test.skipIf(!canRunExecutables)('some seeds pause the threads of an executable at their locks', async () => {
+  expect(await loading('paused', 'exec cat')).toHaveProperty('loaded.scenario.lockPauses', 'sometimes');
+  expect(await loading('unpaused', answers)).not.toHaveProperty('loaded.scenario.lockPauses');
+});
+
 describe.skipIf(process.platform === 'win32')('a child process', () => {
   test('answers in real time', async () => {
     const { verdict, operations, wallMs } = await outcomeOf('answers', answers);

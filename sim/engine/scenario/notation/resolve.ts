@@ -17,14 +17,7 @@ import { isClusterOfPrograms } from '../cluster.ts';
 import { guaranteesOf, guarantorFor, ownWorkloadOf, workloadDefaults } from '../guarantees.ts';
 import { countsFor, hostsOf, serverCount } from '../hosts.ts';
 import { invariantIssues } from '../invariants.ts';
-import {
-  entriesOf,
-  isMaelstromNode,
-  type MachineSpec,
-  protocolsOf,
-  runsProcesses,
-  unnamed,
-} from '../machines/spec.ts';
+import { entriesOf, type MachineSpec, runsProcesses, unnamed } from '../machines/spec.ts';
 import { type System, systemOf } from '../machines/system.ts';
 import { isModulePath } from '../module-path.ts';
 import { operatorIssues } from '../operator.ts';
@@ -549,9 +542,7 @@ class Resolver {
     if (!lockPauses || hasExecutables || machines === undefined || (regression ?? saved) !== undefined)
       return;
     // The catalogue does not say what these run, nor what the machines do until they are loaded.
-    const hasOtherPrograms =
-      (operator ?? settings?.run ?? settings?.setup) !== undefined ||
-      protocolsOf(machines).some(isMaelstromNode);
+    const hasOtherPrograms = (operator ?? settings?.run ?? settings?.setup) !== undefined;
     if (runsProcesses(machines) && (hasOtherPrograms || roles === undefined)) return;
     const message = 'lockPauses only applies to Linux executables, and no machine runs one';
     this.#reject(['lockPauses'], { code: 'no-effect', message, hint: 'remove it' });

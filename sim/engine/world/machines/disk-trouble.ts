@@ -7,6 +7,8 @@ const shuttingDownUs = 10_000_000;
 
 /** Belongs to one life of a program. */
 export class DiskTrouble {
+  /** See `ProcessHost.failuresToStore`. */
+  count = 0;
   readonly #machine: MachineContext;
   #failedSync: { readonly error: DiskError; untilUs: number } | undefined;
   #shortWrite: { readonly error: DiskError; readonly atUs: number } | undefined;
@@ -22,12 +24,14 @@ export class DiskTrouble {
   }
 
   syncFailed(error: DiskError): void {
+    this.count += 1;
     this.#failedSync = { error, untilUs: Number.POSITIVE_INFINITY };
     this.reviewFaults();
   }
 
   /** Notes that a full disk has cut a write short. */
   writeWasCut(error: DiskError): void {
+    this.count += 1;
     this.#shortWrite = { error, atUs: this.#machine.world.loop.nowUs };
   }
 

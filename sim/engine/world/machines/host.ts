@@ -213,6 +213,10 @@ class SimulatedHost<W extends Wire> implements Host<W>, Omit<ProcessHost, keyof 
     this.#incarnation.onUncaught = handler;
   }
 
+  get failuresToStore(): number {
+    return this.#incarnation.diskTrouble.count;
+  }
+
   reasonToGiveUp(withinMs: number): DiskError | undefined {
     return this.#incarnation.diskTrouble.reasonToGiveUp(withinMs);
   }

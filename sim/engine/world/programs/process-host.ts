@@ -39,6 +39,8 @@ export interface ProcessHost extends Host<never> {
    * after its fault has ended, or a write that was cut short within the last `withinMs`. To report such an end, pass this to `uncaught`.
    */
   reasonToGiveUp(withinMs: number): DiskError | undefined;
+  /** How many of the program's syncs have failed, and how many of its writes were cut short, together. */
+  readonly failuresToStore: number;
   /** Gives an orderly stop a time limit of its own, and has it recorded. */
   setShutdown(policy: ShutdownPolicy): void;
   /** Reports an error that the program has not caught. */

@@ -50,6 +50,8 @@ export class SharedRunState {
   isWaitingLong = false;
   /** See `Scenario.lockPauses`. */
   hasLockPauses = false;
+  /** See `Scenario.lacksDisassembler`. */
+  lacksDisassembler = false;
   readonly processIds = new ProcessIds();
   readonly coins = new Coins();
   readonly missingFeatures = new MissingFeatures();

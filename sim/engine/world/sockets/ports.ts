@@ -50,7 +50,7 @@ export interface PortsContext extends DatagramRoutes {
 export interface LookupConditions {
   /** The DNS faults in force. Each decides whether a lookup fails. */
   readonly faults: readonly (() => boolean)[];
-  /** Asked when a lookup meets a machine that is down. */
+  /** Whether the names of machines vanish while those are down. Only ask when that makes a difference; see `LinuxChoices.applies`. */
   namesVanish(): boolean;
 }
 
@@ -101,10 +101,10 @@ export class Ports implements Sockets {
 
   otherHosts(): { name: string; address: string }[] {
     if (this.#lookups.faults.length > 0) return [];
-    return this.#context.path.context.names
-      .filter((name) => name !== this.#name)
-      .flatMap((name) => this.addressesOf(name).map((address) => ({ name, address })))
-      .filter(({ address }) => !this.hasVanished(address));
+    const others = this.#context.path.context.names.filter((name) => name !== this.#name);
+    // Some resolvers, such as Go's, cache /etc/hosts, and would still know a name after it has vanished.
+    if (others.length === 0 || this.#lookups.namesVanish()) return [];
+    return others.flatMap((name) => this.addressesOf(name).map((address) => ({ name, address })));
   }
 
   ownPorts(settings: string): void {

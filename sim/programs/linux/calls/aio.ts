@@ -67,11 +67,11 @@ export function aioCalls(kernel: LinuxKernel): CallTable {
     if ([PREAD, PREADV].includes(kind) && !file.isReadable) fail('EBADF');
     if ([PWRITE, PWRITEV].includes(kind) && !file.isWritable) fail('EBADF');
     if (longAt(request, 40) < 0 || (counter && !(counter instanceof EventCounter))) fail('EINVAL');
-    const finish = kernel.resultOf(() =>
+    const finish = kernel.resultOf(thread.process, () =>
       start(thread, request, file instanceof DiskFile ? file : fail('EINVAL')),
     );
     files.volume.afterSync(() => {
-      const result = typeof finish === 'number' ? finish : kernel.resultOf(finish);
+      const result = typeof finish === 'number' ? finish : kernel.resultOf(thread.process, finish);
       context.completions.push(Buffer.concat([request.subarray(0, 8), longs(at, result, 0)]));
       context.changes.notify();
       counter?.write(longs(1));
@@ -94,7 +94,9 @@ export function aioCalls(kernel: LinuxKernel): CallTable {
     io_submit(thread, id, count, at) {
       const context = count < 0 ? fail('EINVAL') : contextOf(thread, id);
       for (let index = 0; index < count; index += 1) {
-        const failure = kernel.resultOf(() => submit(thread, context, thread.memory.long(at + 8 * index)));
+        const failure = kernel.resultOf(thread.process, () =>
+          submit(thread, context, thread.memory.long(at + 8 * index)),
+        );
         if (typeof failure === 'number') return index || failure;
       }
       return count;

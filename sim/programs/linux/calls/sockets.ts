@@ -256,7 +256,7 @@ export function socketCalls(kernel: LinuxKernel): CallTable {
     const next = () => handle(at + batchEntryBytes * done, MSG_DONTWAIT).attempt!();
     const attempt = () => {
       for (; done < count; done += 1) {
-        const length = done === 0 ? first.attempt!() : kernel.resultOf(next);
+        const length = done === 0 ? first.attempt!() : kernel.resultOf(thread.process, next);
         if (length === undefined && (done === 0 || (waitsForAll && first.untilNs !== 0))) return undefined;
         if (length === undefined || length < 0) break;
         thread.memory.write(at + batchEntryBytes * done + headerBytes, ints(length));

@@ -36,29 +36,29 @@ class RealFile {
   readonly stats: Stats | undefined;
   #content: Buffer | undefined;
   #names: readonly string[] | undefined;
-  #wasOpened = false;
   readonly #origin: SoftwareMount['origin'];
 
   constructor(realPath: string, origin: SoftwareMount['origin']) {
     this.realPath = realPath;
     this.#origin = origin;
     this.stats = really(() => lstatSync(realPath, { throwIfNoEntry: false }));
+  }
+
+  noteLookedUp(): void {
     // For a path of the project, a link would later be compared with what it leads to.
-    if (origin === 'installed' || !this.stats?.isSymbolicLink())
-      this.#note('lookups', () => kindOfFile(realPath, this.stats));
+    if (this.#origin === 'installed' || !this.stats?.isSymbolicLink())
+      this.#note('lookups', () => kindOfFile(this.realPath, this.stats));
   }
 
   get names(): readonly string[] {
-    if (this.#names !== undefined) return this.#names;
-    const names = really(() => readdirSync(this.realPath).sort());
+    const names = this.#names ?? really(() => readdirSync(this.realPath).sort());
     this.#note('listings', () => hashOfContent(names));
     this.#names = names;
     return names;
   }
 
   noteOpened(): void {
-    if (this.#wasOpened || !this.stats!.isFile()) return;
-    this.#wasOpened = true;
+    if (!this.stats!.isFile()) return;
     this.#note('contents', () => unlessFailed(() => hashOfContent(readFileSync(this.realPath))) ?? 'nothing');
   }
 
@@ -120,6 +120,7 @@ export class InstalledSoftware {
       realPath,
       () => new RealFile(realPath, this.#mountOf(path)?.origin),
     );
+    real.noteLookedUp();
     const { stats } = real;
     if (stats === undefined || !(stats.isFile() || stats.isDirectory() || stats.isSymbolicLink()))
       return undefined;

@@ -9,6 +9,7 @@ import { join } from 'node:path';
 import { createTemporaryFolder } from '../../../platform/temporary-folder.ts';
 
 export const lockPrefix = 0xf0;
+/** The opcodes of `cmpxchg` and `xadd`, which follow the byte 0f. */
 const opcodes = [0xb0, 0xb1, 0xc0, 0xc1];
 const [instructionBytesMax, nop] = [15, 0x90];
 /** A disassembler that starts in the middle of an instruction falls into step within the first half of these bytes. */
@@ -22,7 +23,7 @@ interface Code {
   readonly bytes: Buffer;
 }
 
-/** The offsets in the file of their prefixes, in order. Undefined if `objdump` is missing, or does not work. */
+/** The offsets in the file at which atomic instructions begin, in order. Undefined if `objdump` is missing, or does not work. */
 export function atomicsIn(parts: readonly Code[]): number[] | undefined {
   const candidates = parts.flatMap(({ offset, bytes }) =>
     candidatesIn(bytes).map((at) => ({ offset: offset + at, excerpt: excerptOf(bytes, at) })),

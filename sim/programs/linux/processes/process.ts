@@ -13,6 +13,7 @@ import type { IntervalTimer } from '../scheduling/interval-timer.ts';
 import type { Runnable, Scheduler } from '../scheduling/scheduler.ts';
 import { type CallResult, type CallWait, WaitQueue } from '../scheduling/wait.ts';
 import type { AddressSpace } from './address-space.ts';
+import { DiskErrorsSeen } from './disk-errors.ts';
 import { releaseRobustMutexes } from './robust-mutexes.ts';
 import { pushSignalFrame, type SignalStack } from './signal-frame.ts';
 import {
@@ -52,7 +53,7 @@ export interface KernelFacilities {
   /** Carries out a system call, or deals with a fault. */
   handle(thread: LinuxThread, trap: Trap): CallResult;
   /** Runs a part of a system call, and turns its failure into a result. */
-  resultOf<T>(part: () => T): T | number;
+  resultOf<T>(caller: LinuxProcess, part: () => T): T | number;
   /** Names the code that a thread is running. */
   locate(thread: LinuxThread): string;
   closed(process: LinuxProcess, file: OpenFile): void;
@@ -74,6 +75,8 @@ export class LinuxProcess {
   cwd = '/';
   umask = 0o22;
   hasListened = false;
+  /** Includes those of its children that have ended. */
+  readonly diskErrors = new DiskErrorsSeen();
   /** What it gets when its parent ends. Zero for nothing. */
   parentDeathSignal = 0;
   termination: Termination | undefined;
@@ -277,10 +280,10 @@ export class LinuxThread implements Runnable {
   #tryToFinish(): boolean {
     const wait = this.#wait!;
     const { kernel } = this.process;
-    let result = wait.attempt && kernel.resultOf(wait.attempt);
+    let result = wait.attempt && kernel.resultOf(this.process, wait.attempt);
     if (result !== undefined && result > 0 && this.#sleep === undefined) this.#polls = 0;
     if (result === undefined && this.#isTimeUp(wait))
-      result = wait.onTimeout ? kernel.resultOf(wait.onTimeout) : 0;
+      result = wait.onTimeout ? kernel.resultOf(this.process, wait.onTimeout) : 0;
     const signal = result === undefined && wait.onSignal !== 'later' ? this.#nextSignal() : undefined;
     if (signal !== undefined) result = this.#interrupt(wait, signal);
     else if (result === undefined) {
@@ -338,7 +341,7 @@ export class LinuxThread implements Runnable {
   /** Returns the result of the call. */
   #interrupt(wait: CallWait, { signal }: SignalInfo): number {
     const { handler, flags } = this.process.actionOf(signal);
-    const partial = wait.onInterruption && this.process.kernel.resultOf(wait.onInterruption);
+    const partial = wait.onInterruption && this.process.kernel.resultOf(this.process, wait.onInterruption);
     this.#repeatsCall =
       partial === undefined &&
       (handler === SIG_DFL || (wait.onSignal === 'restart' && (flags & SA_RESTART) !== 0));

@@ -10,11 +10,14 @@ import { elfFileOf } from '../processes/binaries.ts';
 import type { ElfFile } from '../processes/elf.ts';
 
 const breakpoint = 0xcc;
-/** How often the busy breakpoints may be reached for each system call, all together. */
+/**
+ * Each hit of a breakpoint costs a signal, so one that has had `lockHitsMax` hits is removed for a while. Breakpoints are put back at a
+ * pace that allows this many hits for each system call.
+ */
 const hitsPerCall = 2;
-/** All users of a library's lock reach the same instruction. These bits of the stack pointer tell them apart. */
+/** All callers of a library's lock function reach the same instruction. These bits of the stack pointer tell the callers apart. */
 const stackMaskInLibraries = 0xff8;
-/** The prefix, perhaps REX, the opcode and ModRM. */
+/** The bytes by which an atomic instruction is recognised: its prefix, perhaps REX, the opcode and ModRM. */
 const signatureBytes = 5;
 
 const atomicsByFile = new WeakMap<ElfFile, readonly number[] | undefined>();
@@ -33,20 +36,20 @@ interface Site {
 }
 
 export class Breakpoints {
-  /** False if some could not be found, for lack of a disassembler. */
+  /** False if the atomic instructions of some code could not be found, for lack of a disassembler. */
   areComplete = true;
   readonly #space: AddressSpace;
   readonly #aimsAtAll: boolean;
   readonly #regions: Set<MemoryRegion>;
   /** By address. */
   readonly #sites: Map<number, Site>;
-  /** The addresses of those that are removed, the earliest first. */
+  /** The addresses of the breakpoints that are removed for a while, in the order of their removal. */
   readonly #resting: number[];
   #calls = 0;
 
   /**
    * @param aimsAtAll whether every lock is worth a pause, or only one that its thread has just used before
-   * @param parent those of the address space of which this one is a copy
+   * @param parent the breakpoints of the address space of which this one is a copy
    */
   constructor(space: AddressSpace, aimsAtAll: boolean, parent?: Breakpoints) {
     this.#space = space;
@@ -56,7 +59,7 @@ export class Breakpoints {
     this.#resting = parent ? [...parent.#resting] : [];
   }
 
-  /** Sets those in the code that has been mapped since the last call. */
+  /** Sets breakpoints in the code that has been mapped since the last call. */
   update(): void {
     const [space, known] = [this.#space, this.#sites.size];
     for (const region of space.regions) {
@@ -80,12 +83,13 @@ export class Breakpoints {
     );
   }
 
-  /** Removes a busy one for a while. */
+  /** Removes a breakpoint that has been hit too often, until `countCall` puts it back. */
   rest(at: number): void {
     this.#space.managed.write(at, Buffer.of(lockPrefix));
     this.#resting.push(at);
   }
 
+  /** Counts a system call, and now and then puts back the breakpoint that was removed first. */
   countCall(): void {
     this.#calls += 1;
     const at = this.#calls % (lockHitsMax / hitsPerCall) === 0 ? this.#resting.shift() : undefined;

@@ -18,15 +18,16 @@ import { Breakpoints } from './breakpoints.ts';
 import type { KernelClock } from './clock.ts';
 import { type CallWait, WaitQueue } from './wait.ts';
 
-/** What a draw can give. Python only hands its interpreter to another thread after 5 ms. */
+/** Each pause is drawn from these, and 0 is none. Most exceed the 5 ms after which Python hands its interpreter to another thread. */
 const pausesMs = [0, 0, 2, 8, 20, 20, 40, 40];
-/** A machine is free of pauses for so many times the length of the last one, so that it keeps up with its work. */
+/** After a pause, a machine has none for this many times its length, so that the machine keeps up with its work. */
 const restFactor = 2;
+/** The odds that a machine pauses threads at any lock, and not only at one that they have just used. */
 const aimAtAllOdds = [1, 4] as const;
-/** How far up its stack the caller of a library is looked for. */
+/** How many words of a thread's stack are searched for the code that has called a library. */
 const stackWordsMax = 32;
 
-/** What all machines of a run know. */
+/** Whether the programs of a run use spin locks. All its machines share this, and stop pausing threads once one has met such a lock. */
 class SpinLocks {
   /** Whether a thread has waited for a paused one without making system calls. That takes seconds of real time to notice. */
   wereMet = false;
@@ -42,6 +43,7 @@ export class LockPauses {
   readonly #spinLocks: SpinLocks;
   readonly #earlyEnd = new WaitQueue();
   #isPausing = false;
+  /** No pause begins before this time. */
   #nextNs = 0;
 
   constructor(host: ProcessHost, clock: KernelClock) {
@@ -57,19 +59,23 @@ export class LockPauses {
     if (known !== undefined && child.space !== space)
       this.#breakpoints.set(child.space, new Breakpoints(child.space, this.#aimsAtAll, known));
     if (!isThread) return;
-    const breakpoints = known ?? new Breakpoints(space, this.#aimsAtAll);
-    this.#breakpoints.set(space, breakpoints);
-    breakpoints.update();
-    if (breakpoints.areComplete) return;
+    const { id, run } = this.#host;
+    if (!run.lacksDisassembler) {
+      const breakpoints = known ?? new Breakpoints(space, this.#aimsAtAll);
+      this.#breakpoints.set(space, breakpoints);
+      breakpoints.update();
+      if (breakpoints.areComplete) return;
+    }
     const name = posix.basename(child.process.command.path);
-    this.#host.run.missingFeatures.note({ kind: 'disassembler', name, host: this.#host.id });
+    run.missingFeatures.note({ kind: 'disassembler', name, host: id });
   }
 
+  /** To be called for each system call. */
   countCall({ space }: LinuxThread): void {
     this.#breakpoints.get(space)?.countCall();
   }
 
-  /** Handles a trap of the kind `lockReached` or `lockIsBusy`. */
+  /** Handles a trap of the kind `lockReached` or `lockIsBusy`. Returns the pause of the thread, if it gets one. */
   handle(thread: LinuxThread, kind: number): CallWait | undefined {
     const [host, { nowNs }] = [this.#host, this.#clock];
     const mayPause = nowNs >= this.#nextNs && host.run.disturbances.areAllowed && !this.#spinLocks.wereMet;
@@ -77,7 +83,7 @@ export class LockPauses {
     const registers = thread.registers();
     const at = registers.get('rip') - 1;
     if (kind === lockIsBusy) return void this.#breakpoints.get(thread.space)!.rest(at);
-    // With a label for each place, a pause stays where it is when shrinking removes what has happened at others.
+    // Each lock instruction has draws of its own, so that shrinking keeps a pause when it removes the visits to other instructions.
     const ms = pausesMs[host.random.below(pausesMs.length, `lock pause at ${at.toString(16)}`)]!;
     if (ms === 0) return undefined;
     if (host.run.isTraced) {
@@ -103,7 +109,10 @@ export class LockPauses {
     };
   }
 
-  /** A thread that spins may be waiting for the paused one. Ends that pause, and the run has no further ones. False if none was under way. */
+  /**
+   * To be called when a thread spins, since it may be waiting for the paused one. Ends the pause, and rules out further ones in this run.
+   * Returns false if no thread was paused.
+   */
   giveWayToSpinning(): boolean {
     if (!this.#isPausing) return false;
     this.#spinLocks.wereMet = true;
@@ -112,7 +121,7 @@ export class LockPauses {
   }
 }
 
-/** If a lock is taken in a library: the nearest code outside of that to which an address on the stack returns. */
+/** Guesses which code has called the library that takes a lock, from the return addresses on the stack. Undefined if no library takes it. */
 function callerOf({ space, memory, process }: LinuxThread, at: number, stackAt: number): string | undefined {
   const library = space.regionAt(at)?.file?.path;
   if (library === process.command.path) return undefined;
@@ -120,7 +129,7 @@ function callerOf({ space, memory, process }: LinuxThread, at: number, stackAt: 
     const address = unlessItFails(() => memory.long(stackAt + 8 * word)) ?? 0;
     const { file, protection = 0 } = space.regionAt(address) ?? {};
     if (file === undefined || file.path === library || (protection & PROT_EXEC) === 0) continue;
-    // A call is direct, or goes through the table of a library's functions.
+    // A return address follows a call, which is either direct (e8) or goes through the global offset table (ff 15).
     const before = unlessItFails(() => memory.read(address - 6, 2));
     if (before?.[1] === 0xe8 || before?.readUInt16BE(0) === 0xff15) return codeAt(space, address - 1);
   }

@@ -142,7 +142,7 @@ function noteFilesRead({ name, filesRead }: Loaded, result: JobResult): void {
   const paths = filesRead?.conflictsWith(result.filesRead) ?? [];
   if (paths.length > 0)
     throw new Error(`workers ran ${name} with different versions of its program (${pathsText(paths)})`);
-  filesRead?.add(result.filesRead);
+  filesRead?.addResult(result);
 }
 
 function tasksOf(loaded: Loaded, { jobs, watchdogMs }: JobBatch): QueuedTask[] {
