@@ -35,7 +35,7 @@ async function printedBy(
 
 const waits = (sim: ScenarioSim) => sim.sleep('1s');
 
-async function crash(sim: ScenarioSim, storage: 'keep' | 'lose-all') {
+async function crash(sim: ScenarioSim, storage: 'keep' | 'lose-all' | 'wipe') {
   sim.kill('n', { storage });
   sim.restart('n');
   await sim.sleep('1s');
@@ -137,6 +137,15 @@ test('/dev/shm survives a crash of the process, but not a power failure', async 
     await crash(sim, 'lose-all');
   });
   expect(printed).toEqual(['x', 'xx', 'x']);
+});
+
+test("a machine with an empty disk, such as a fresh client, has the project's files again", async () => {
+  const program = `console.log(fs.existsSync('main.cjs'), fs.existsSync('state')); fs.writeFileSync('state', '');`;
+  const printed = await printedBy(program, {}, async (sim) => {
+    await waits(sim);
+    await crash(sim, 'wipe');
+  });
+  expect(printed).toEqual(['true false', 'true false']);
 });
 
 test('files cannot be renamed or linked between /dev/shm and the disk', async () => {

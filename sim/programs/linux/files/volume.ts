@@ -7,7 +7,7 @@ import type { DiskOperation } from '../../../engine/world/disk/disk-faults.ts';
 import type { SimulatedDisk } from '../../../engine/world/disk/host-disk.ts';
 import type { ProcessHost } from '../../../engine/world/programs/process-host.ts';
 import { Descriptors } from '../../process/files/descriptors.ts';
-import { type Inode, InodeTable } from '../../process/files/inodes.ts';
+import type { Inode } from '../../process/files/inodes.ts';
 import { type ExistingPath, FileTree } from '../../process/files/tree.ts';
 import type { ProjectContent } from '../../process/project.ts';
 import { userId } from '../abi/flags.ts';
@@ -76,8 +76,6 @@ export class Volume {
       owner: () => ({ uid: userId, gid: userId }),
       log: ({ syscall, ...paths }: { readonly syscall: string }) => host.log(syscall, paths),
     };
-    // A disk that has been replaced gets the project's files again, because the program is among them.
-    if (files.file('/') === undefined) InodeTable.of(files, caller.startMs).forgetConsulted();
     this.tree = new FileTree(files, initial, caller);
     this.watchers = new Watchers(this.tree);
     this.descriptors = new Descriptors(

@@ -61,6 +61,8 @@ export class FileTree {
     this.#table = InodeTable.of(files, caller.startMs);
     this.#project = project;
     this.#caller = caller;
+    // A disk that has been replaced gets the project's files again, because they are installed with the program.
+    if (files.file('/') === undefined) this.#table.forgetConsulted();
     this.#repair();
   }
 
