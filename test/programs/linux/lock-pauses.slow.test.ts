@@ -86,7 +86,7 @@ describe.skipIf(!canRunExecutables)(`pauses at locks (${withoutExecutables})`, (
   });
 
   test('are left out of a replay if the failure was recorded without objdump, and a replay without it says so', async () => {
-    const file = scenarioOf('doomed', '"./counter fixed & sleep 0.9; exit 1"', 'lockPauses: true');
+    const file = scenarioOf('doomed', '"./counter & sleep 0.15; exit 1"', 'lockPauses: true');
     const run = ['run', file, '--seed', '1', '--no-shrink'];
     const replayOf = ({ out }: { out: string }) => /replay: skerry (.*)/.exec(out)![1]!.split(' ');
     const withoutPauses = replayOf(await withoutObjdump(...run));
