@@ -19,7 +19,7 @@ const headings: Readonly<Record<MissingFeature['kind'], string>> = {
   'thread-switches': 'no run paused threads at their locks, so races between critical sections go unnoticed',
   'unlocked-memory':
     'threads only switched at system calls and locks, so races on unprotected memory go unnoticed',
-  disassembler: 'no thread was paused at its locks, because objdump is missing (install binutils)',
+  disassembler: 'no thread was paused at its locks, because objdump was missing (it comes with binutils)',
   'pre-emption': 'no pre-emption (goroutines only switch where they synchronise, so data races go unnoticed)',
   polling: 'loops that poll without waiting, and were slowed down',
   assembly: 'built from portable Go instead of their assembly',

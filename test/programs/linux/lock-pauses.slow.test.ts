@@ -90,8 +90,12 @@ describe.skipIf(!canRunExecutables)(`pauses at locks (${withoutExecutables})`, (
     const run = ['run', file, '--seed', '1', '--no-shrink'];
     const replayOf = ({ out }: { out: string }) => /replay: skerry (.*)/.exec(out)![1]!.split(' ');
     const withoutPauses = replayOf(await withoutObjdump(...run));
-    expect(await start(withoutPauses).ended).toMatchObject({ code: exitCodes.violation, error: '' });
-    expect(await withoutObjdump(...replayOf(await start(run).ended))).toMatchObject({
+    const replayed = await start(withoutPauses).ended;
+    expect(replayed).toMatchObject({ code: exitCodes.violation, error: '' });
+    expect(replayed.out).not.toContain('a thread was paused');
+    const withPauses = await start(run).ended;
+    expect(withPauses.out).toContain('a thread was paused');
+    expect(await withoutObjdump(...replayOf(withPauses))).toMatchObject({
       code: exitCodes.violation,
       error: expect.stringContaining('need objdump'),
     });
@@ -100,6 +104,6 @@ describe.skipIf(!canRunExecutables)(`pauses at locks (${withoutExecutables})`, (
   test('need objdump, and a pass says so', async () => {
     const file = scenarioOf('blind', './counter', 'lockPauses: true');
     const { code, out } = await withoutObjdump('run', file, '--seeds', '2');
-    expect([code, out]).toEqual([exitCodes.ok, expect.stringContaining('objdump is missing')]);
+    expect([code, out]).toEqual([exitCodes.ok, expect.stringContaining('objdump was missing')]);
   });
 });
