@@ -3,7 +3,7 @@
 import { readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { parse } from 'yaml';
+import { parse, stringify } from 'yaml';
 import { fencesOf } from '../reports/fences.ts';
 import { projectsIn, twoScripts } from './cluster-projects.ts';
 import { workplace } from './skerry.ts';
@@ -73,7 +73,7 @@ test('a cluster in a subfolder is found from the root, with the commands of the 
 });
 
 test("the README's requests that join the nodes become the set-up, even if they only work after an election", async () => {
-  const { skerry, read } = project('joined', {
+  const { skerry, read, write } = project('joined', {
     'package.json': twoScripts,
     'README.md': `# Raft\ncurl 'localhost:4001/join?port=4002'`,
     'server.js': `import { createServer } from 'node:http';
@@ -94,6 +94,13 @@ test("the README's requests that join the nodes become the set-up, even if they 
   });
   expect((await skerry('init')).code).toBe(0);
   expect(parse(read()).workload.setup).toEqual(['GET http://a:4001/join?port=4002']);
+
+  // A set-up that the user has written is used in the search for the requests, and stays.
+  const workload = { model: 'kv', timeout: '3s', setup: ['GET http://a:4001/join?port=4002&mine'] };
+  write('README.md', '# Raft');
+  write('skerry.yaml', stringify({ machines: parse(read()).machines, workload }));
+  expect((await skerry('init')).code).toBe(0);
+  expect(parse(read()).workload).toMatchObject({ ...workload, requests: { get: expect.any(String) } });
 });
 
 const container = (port: number) => ({
@@ -305,6 +312,7 @@ test('a single lock server gets a client file, and one that cannot be loaded is 
   await skerry('init');
   expect(read()).toContain('one lock server');
   expect(parse(read())).toMatchObject({ machines: { server: {} }, workload: { type: 'mutex' } });
+  write('skerry.yaml', read().replace('lease: TODO', 'expires: false'));
   write(
     'skerry.client.mjs',
     `import { readFileSync } from 'node:fs';\nreadFileSync('lock.proto');\n${read('skerry.client.mjs')}`,
@@ -318,10 +326,10 @@ test.each([
     'A Redlock for Node',
     { ioredis: '5' },
     ['redis1', 'redis2', 'redis3'],
-    { type: 'mutex', run: './skerry.client.mjs' },
+    { type: 'mutex', run: './skerry.client.mjs', lease: 'TODO' },
   ],
   ['A cache in front of Redis', {}, ['redis'], { type: 'kv', run: './skerry.client.mjs' }],
-  ['Locks on files', {}, ['node'], { type: 'mutex' }],
+  ['Locks on files', {}, ['node'], { type: 'mutex', lease: 'TODO' }],
 ])('the library "%s" gets a client with blanks', async (description, dependencies, machines, workload) => {
   const { skerry, read } = project(description.replaceAll(' ', '-'), {
     'package.json': JSON.stringify({ description, dependencies, main: 'index.js' }),

@@ -8,7 +8,13 @@ import { clientFor } from '../../init/clients/clients.ts';
 import type { MachineEntries } from '../../init/cluster/cluster-job.ts';
 import type { Language } from '../../init/cluster/languages.ts';
 import { ScenarioDraft } from '../../init/cluster/scenario-draft.ts';
-import { type ClientType, clientTypes, isAssumedPromise } from '../../init/cluster/scenario-text.ts';
+import {
+  blankMark,
+  type ClientType,
+  clientTypes,
+  isAssumedPromise,
+  withoutMachineBlank,
+} from '../../init/cluster/scenario-text.ts';
 import { installed, schemaLine } from '../../init/reading/scripts.ts';
 import { joinPath } from '../../platform/paths.ts';
 import { unwritable } from '../../platform/usage-error.ts';
@@ -42,6 +48,12 @@ export class ClusterFiles {
     return parse(this.draft.textOf('machines'))?.machines ?? {};
   }
 
+  /** Whether the scenario has no machines, or a blank in place of a command. */
+  get lacksMachines(): boolean {
+    const entries = Object.values(this.machines);
+    return entries.length === 0 || JSON.stringify(entries).includes(`"${blankMark}"`);
+  }
+
   /** Whether the scenario has no promises, or only those that `skerry init` has assumed. */
   get lacksPromises(): boolean {
     const text = this.draft.textOf(...promiseKeys);
@@ -50,6 +62,12 @@ export class ClusterFiles {
 
   setMachines(lines: readonly string[]): void {
     this.#set(['machines', 'omitted'], lines);
+  }
+
+  /** Removes the request to fill in the machines, once they have started. */
+  confirmMachines(): void {
+    const written = this.draft.textOf('machines');
+    if (withoutMachineBlank(written) !== written) this.#set(['machines'], [withoutMachineBlank(written)]);
   }
 
   setWorkload(lines: readonly string[]): void {

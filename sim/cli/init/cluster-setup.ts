@@ -155,7 +155,9 @@ export class ClusterSetup {
 
   askForCalls(client: ClientProgram): ExitCode {
     const file = this.files.shown(callsFileOf(client));
-    return this.ask(`Fill in the calls in ${file}, which are marked ${text.blankMark}`);
+    const lacksLease = this.files.draft.textOf('workload').includes(`lease: ${text.blankMark}`);
+    const blanks = `the calls in ${file}${lacksLease ? ` and the lease in ${this.files.shown()}` : ''}`;
+    return this.ask(`Fill in ${blanks}, which are marked ${text.blankMark}`);
   }
 
   /** Ends with what the user has to do before `skerry init` can go on. */

@@ -3,6 +3,7 @@
 import { existsSync } from 'node:fs';
 import { listed } from '../../../reports/words/faults.ts';
 import { ClusterSearch, copiesNameEachOther, mayBeCluster } from '../../init/cluster/cluster.ts';
+import type { WorkloadSettings } from '../../init/cluster/cluster-job.ts';
 import { libraryOfProject } from '../../init/cluster/library.ts';
 import { cannotBeApplication } from '../../init/cluster/linux-program.ts';
 import { loneProgram } from '../../init/cluster/lone-program.ts';
@@ -85,7 +86,7 @@ class ClusterInit {
   async resume(): Promise<ExitCode | undefined> {
     const workload = workloadOfCluster(textIn(this.#setup.place.file));
     if (workload === undefined) return undefined;
-    const asked = workload.is === 'blank' ? await this.#interview([]) : undefined;
+    const asked = workload.is === 'blank' ? await this.#interview([], workload.settings) : undefined;
     return asked ?? this.#unattended.resume(workload);
   }
 
@@ -128,9 +129,12 @@ class ClusterInit {
   }
 
   /** Resolves with undefined if there is nobody to ask. */
-  async #interview(guesses: readonly ClusterStart[]): Promise<ExitCode | undefined> {
+  async #interview(
+    guesses: readonly ClusterStart[],
+    settings?: WorkloadSettings,
+  ): Promise<ExitCode | undefined> {
     const { prompts } = this.#options;
-    return prompts && new Interview(this.#setup, prompts, guesses).run();
+    return prompts && new Interview(this.#setup, prompts, guesses).run(settings);
   }
 
   /** Goes on if nothing in this folder starts several nodes. */

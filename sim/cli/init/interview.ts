@@ -3,14 +3,12 @@
 import { ladderOf, type Rung } from '../../../scenarios/general/ladder.ts';
 import { isolationLevels } from '../../check/transactions/levels.ts';
 import { parseDuration } from '../../engine/scenario/notation/units.ts';
-import type { RequestGuess } from '../../init/cluster/candidates.ts';
 import { areRunning, commandOf, type Tried } from '../../init/cluster/cluster.ts';
-import type { ClusterTrial } from '../../init/cluster/cluster-job.ts';
+import type { ClusterTrial, WorkloadSettings } from '../../init/cluster/cluster-job.ts';
 import { libraryOfProject, libraryOfStores, libraryOn } from '../../init/cluster/library.ts';
 import { loneProgram } from '../../init/cluster/lone-program.ts';
 import { type ClusterStart, nodesStartedBy } from '../../init/cluster/nodes.ts';
 import type { Operations, PutAndGet, SearchGoal, Success } from '../../init/cluster/operation-finder.ts';
-import type { ExampleRequest } from '../../init/cluster/readme.ts';
 import * as text from '../../init/cluster/scenario-text.ts';
 import { typedFormOf } from '../../init/cluster/typed-requests.ts';
 import type { ExitCode } from '../exit.ts';
@@ -45,8 +43,8 @@ export class Interview {
   #start: ClusterStart | undefined;
   /** The latest trial in which the nodes have started. Undefined for a library. */
   #trial: ClusterTrial | undefined;
-  /** The requests that join the nodes. */
-  #joins: readonly ExampleRequest[] = [];
+  /** What the workload has besides its operations, such as the `setup` that joins the nodes. */
+  #settings: WorkloadSettings = {};
   #type: text.ClientType | 'other' | undefined;
 
   /** @param guesses the ways in which the project seems to start its nodes, the likeliest first */
@@ -56,16 +54,15 @@ export class Interview {
     this.#guesses = guesses;
   }
 
-  /** Only asks how the nodes start if the scenario does not exist yet, or if its machines do not start. */
-  async run(): Promise<ExitCode> {
-    return (await this.#startsAsWritten()) ? this.#askForUse() : this.#askForNodes();
-  }
-
-  async #startsAsWritten(): Promise<boolean> {
-    const { machines } = this.#setup.files;
-    if (Object.keys(machines).length === 0 || JSON.stringify(machines).includes(`"${text.blankMark}"`))
-      return false;
-    return libraryOfStores(machines) !== undefined || this.#showNodes(await this.#try('start'));
+  /**
+   * Only asks how the nodes start if the scenario does not say that yet.
+   * @param settings those that the scenario has given its workload
+   */
+  run(settings: WorkloadSettings = {}): Promise<ExitCode> {
+    const { files } = this.#setup;
+    this.#settings = settings;
+    if (files.lacksMachines) return this.#askForNodes();
+    return libraryOfStores(files.machines) ? this.#askForUse() : this.#tryNodes();
   }
 
   async #askForNodes(): Promise<ExitCode> {
@@ -88,14 +85,27 @@ export class Interview {
     this.#setup.explainOmissions(this.#start);
     this.#setup.writeNodes(this.#start, undefined);
     if (files.draft.textOf('workload') === '') files.setWorkload(text.laterLines);
-    if (this.#showNodes(await this.#try('start'))) return this.#askForUse();
-    const next = await this.#prompts.choose('The nodes have not started like this. What now?', [
-      ['nodes', 'Change the commands'],
-      ['stop', `Stop, so that I can edit ${files.shown()}`],
-    ] as const);
-    return next === 'nodes'
-      ? this.#askForNodes()
-      : this.#setup.ask('Write under "machines" how the nodes start');
+    return this.#tryNodes();
+  }
+
+  async #tryNodes(): Promise<ExitCode> {
+    const { report, files } = this.#setup;
+    const trial = await this.#try('start');
+    report.nodes(trial);
+    if (areRunning(trial)) {
+      files.confirmMachines();
+      return this.#askForUse();
+    }
+    return this.#follow('The nodes have not started like this. What now?', [
+      [
+        () => this.#askForNodes(),
+        this.#start ? 'Change the commands' : `Replace the machines in ${files.shown()}`,
+      ],
+      [
+        async () => this.#setup.ask('Write under "machines" how the nodes start'),
+        `Stop, so that I can edit ${files.shown()}`,
+      ],
+    ]);
   }
 
   async #askForCommands(): Promise<ClusterStart> {
@@ -194,9 +204,8 @@ export class Interview {
   }
 
   async #tryOperations(operations: Operations): Promise<ExitCode> {
-    this.#setup.files.setWorkload(text.requestsLines(operations, this.#joins, undefined));
-    const { put, get } = operations;
-    const repairs = this.#repairsOf({ put: plainRequest(put), get: plainRequest(get) });
+    this.#setup.files.setWorkload(text.requestsLines(operations, this.#settings, undefined));
+    const repairs = this.#repairsOf({ put: operations.put, get: operations.get });
     return this.#askAgain(await this.#setup.tryWorkload(), 'kv', repairs);
   }
 
@@ -211,7 +220,7 @@ export class Interview {
   }
 
   async #tryOtherRequests(requests: readonly Success[]): Promise<ExitCode> {
-    this.#setup.files.setWorkload(text.fallbackLines(fallbackModel!, requests, this.#joins));
+    this.#setup.files.setWorkload(text.fallbackLines(fallbackModel!, requests, this.#settings));
     return this.#askAgain(await this.#setup.tryWorkload(), undefined, {
       retype: () => this.#askForOtherRequests(requests),
       retry: () => this.#tryOtherRequests(requests),
@@ -223,7 +232,8 @@ export class Interview {
     const accept = () => this.#finishWithRequests(type);
     if (result === 'works') return accept();
     const join = async () => {
-      this.#joins = await askForJoins(this.#prompts, this.#trial!.origins, this.#joins);
+      const setup = await askForJoins(this.#prompts, this.#trial!.origins, this.#settings.setup);
+      this.#settings = { ...this.#settings, setup };
       return retry();
     };
     const trouble =
@@ -251,7 +261,7 @@ export class Interview {
     const subject: ClientSubject = this.#trial
       ? subjectOfNodes(this.#trial)
       : subjectOfLibrary(libraryOfStores(this.#setup.files.machines)!);
-    const workload = { type, ...(await this.#askForOptions(type)) };
+    const workload = { ...(await this.#askForOptions(type)), ...this.#settings, type };
     const client = this.#setup.writeClient(workload, subject, undefined);
     await this.#askForPromises(type);
     return this.#setup.askForCalls(client);
@@ -312,11 +322,6 @@ export class Interview {
     );
   }
 
-  #showNodes(trial: Tried): boolean {
-    this.#setup.report.nodes(trial);
-    return areRunning(trial);
-  }
-
   /** Tries the nodes. If they need an order, restarts or the README's requests that join them, those become part of the answer. */
   async #try(goal: SearchGoal): Promise<Tried> {
     const { search, files } = this.#setup;
@@ -327,10 +332,11 @@ export class Interview {
           ? 'looking for a put and a get'
           : 'trying the requests';
     const trying = async () => {
-      if (this.#start === undefined || typeof goal === 'object' || this.#joins.length > 0)
-        return search.tryMachines(files.machines, goal, this.#joins);
+      if (this.#start === undefined || typeof goal === 'object' || 'setup' in this.#settings)
+        return search.tryMachines(files.machines, goal, this.#settings);
       const tried = await search.tryStart(this.#start, goal);
-      [this.#start, this.#joins] = [tried.start, tried.setup];
+      this.#start = tried.start;
+      this.#settings = { ...this.#settings, ...tried.settings };
       this.#setup.writeNodes(tried.start, undefined);
       return tried.trial;
     };
@@ -347,7 +353,3 @@ function labelOf({ source, nodes }: ClusterStart): string {
   const more = nodes.length > commandsShownMax ? [`    and ${nodes.length - commandsShownMax} more`] : [];
   return [`As in ${source}:`, ...commands, ...more].join('\n');
 }
-
-/** A request without what was learnt about its responses. */
-const plainRequest = ({ method, path, query, body, json, headers }: RequestGuess): RequestGuess =>
-  JSON.parse(JSON.stringify({ method, path, query, body, json, headers }));

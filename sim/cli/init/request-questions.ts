@@ -1,7 +1,7 @@
 /** Asks the user for requests of HTTP. */
 import type { RequestGuess } from '../../init/cluster/candidates.ts';
 import type { PutAndGet, Success } from '../../init/cluster/operation-finder.ts';
-import type { ExampleRequest } from '../../init/cluster/readme.ts';
+import { requestEntry } from '../../init/cluster/scenario-text.ts';
 import { typedFormOf, typedRequestIn } from '../../init/cluster/typed-requests.ts';
 import type { Prompts } from './prompts.ts';
 
@@ -47,29 +47,25 @@ export const askForRequests = (
     earlier.map(({ origin, request }) => typedFormOf({ ...request, path: origin + request.path })),
   );
 
-/** Asks for the requests that tell the nodes about each other. */
+/**
+ * Asks for the requests that tell the nodes about each other, and returns them as the `setup` of a workload.
+ * @param earlier a `setup` whose requests the user may edit
+ */
 export async function askForJoins(
   prompts: Prompts,
   origins: readonly string[],
-  earlier: readonly ExampleRequest[],
-): Promise<ExampleRequest[]> {
+  earlier: unknown,
+): Promise<unknown[]> {
   const requests = await askForList(
     prompts,
     origins,
     [`Which request joins a node, as in POST ${origins[0]}/join {"id":"node2"}?`, 'Is there another one?'],
-    earlier.map(({ method, url, body }) =>
-      typedFormOf({
-        method,
-        path: url,
-        ...(typeof body === 'string' ? { body } : body !== null && { json: body }),
-      }),
-    ),
+    [earlier].flat().filter((request) => typeof request === 'string'),
   );
-  return requests.map(({ origin, request: { method, path, query, json, body } }) => ({
-    method,
-    url: origin + path + (query === undefined ? '' : `?${query}`),
-    body: json ?? body ?? null,
-  }));
+  return requests.map(({ origin, request }) => {
+    const addressed = { ...request, path: origin + request.path };
+    return request.headers ? requestEntry(addressed) : typedFormOf(addressed);
+  });
 }
 
 /** Asks for at least one request, and for more until the answer is empty. Each goes to the node that its URL names, or else to the first. */

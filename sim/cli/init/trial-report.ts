@@ -120,12 +120,13 @@ export class TrialReport {
   }
 
   /** Shows the responses to requests that did not work as a put and a get. */
-  noRequests(heading: string, { answers, programs }: ClusterTrial): void {
+  noRequests(heading: string, { answers, programs, setUpFailure }: ClusterTrial): void {
     const responses = Object.entries(answers)
       .slice(0, 4)
       .flatMap(([route, all]) =>
         all.length === 0 ? `${route} got no answer` : all.map((answer) => `${route} answered ${answer}`),
       );
+    if (setUpFailure !== undefined) this.caution(`the set-up failed: ${setUpFailure}`);
     this.caution(heading, ...responses, ...outputLines(programs, ({ host }) => `${host} was running`));
   }
 

@@ -9,11 +9,10 @@ import {
   type TriedCluster,
   waitsFor,
 } from '../../init/cluster/cluster.ts';
-import type { ClusterTrial } from '../../init/cluster/cluster-job.ts';
+import type { ClusterTrial, WorkloadSettings } from '../../init/cluster/cluster-job.ts';
 import { type Library, libraryOfStores } from '../../init/cluster/library.ts';
 import type { LoneProgram } from '../../init/cluster/lone-program.ts';
 import type { ClusterStart } from '../../init/cluster/nodes.ts';
-import type { ExampleRequest } from '../../init/cluster/readme.ts';
 import * as text from '../../init/cluster/scenario-text.ts';
 import type { WrittenWorkload } from '../../init/cluster/written-scenario.ts';
 import type { NodeCommand } from '../../init/reading/scripts.ts';
@@ -39,7 +38,7 @@ export class UnattendedInit {
   }
 
   /** @throws UsageError the nodes need a package that is not installed */
-  withNodes({ start, setup, trial }: TriedCluster): Promise<ExitCode> {
+  withNodes({ start, settings, trial }: TriedCluster): Promise<ExitCode> {
     const absent = 'problems' in trial ? undefined : absentPackageIn(trial);
     if (absent !== undefined)
       throw new UsageError(
@@ -49,7 +48,7 @@ export class UnattendedInit {
     this.#setup.explainPassedOver();
     this.#setup.explainOmissions(start);
     this.#setup.writeNodes(start, `taken from ${start.source}`);
-    return this.#afterNodes(trial, setup, start.source);
+    return this.#afterNodes(trial, settings, start.source);
   }
 
   async withLockServer(program: NodeCommand): Promise<ExitCode> {
@@ -57,7 +56,7 @@ export class UnattendedInit {
     const machines = { server: entryOf(program) };
     files.setMachines(text.machinesLines(machines, 'the README speaks of one lock server'));
     const trial = await this.#setup.busy(searching, search.tryMachines(machines, 'guess'));
-    return this.#afterNodes(trial, [], 'package.json');
+    return this.#afterNodes(trial, {}, 'package.json');
   }
 
   withLibrary(library: Library): ExitCode {
@@ -96,15 +95,16 @@ export class UnattendedInit {
   async resume(workload: WrittenWorkload): Promise<ExitCode> {
     const { files, search, report } = this.#setup;
     const { machines } = files;
-    if (JSON.stringify(machines).includes(`"${text.blankMark}"`))
+    if (files.lacksMachines)
       return this.#setup.ask(`Fill in the machines in ${files.shown()}, which are marked ${text.blankMark}`);
     const library = libraryOfStores(machines);
     if (workload.is === 'functions') return this.#tryWorkload();
     if (library !== undefined) return this.#resumeClient(workload, subjectOfLibrary(library), 'kept');
-    const goal = workload.is === 'blank' ? 'guess' : 'start';
+    const [goal, settings] =
+      workload.is === 'blank' ? (['guess', workload.settings] as const) : (['start', {}] as const);
     const trial = await this.#setup.busy(
       goal === 'guess' ? searching : 'starting the nodes',
-      search.tryMachines(machines, goal),
+      search.tryMachines(machines, goal, settings),
     );
     const written = files.draft.textOf('machines');
     const calls = 'problems' in trial || written.includes('sleep ') ? [] : trial.startUpCalls;
@@ -114,9 +114,8 @@ export class UnattendedInit {
         `${caller} calls ${callee} as soon as it starts, and machines boot in any order`,
         'Unless it tries again, let it wait, as in run: sleep 1 && node server.js',
       );
-    if (areRunning(trial))
-      files.setMachines([text.withoutMachineBlank(files.draft.textOf('machines', 'omitted'))]);
-    if (workload.is === 'blank' || !areRunning(trial)) return this.#afterNodes(trial, []);
+    if (areRunning(trial)) files.confirmMachines();
+    if (workload.is === 'blank' || !areRunning(trial)) return this.#afterNodes(trial, settings);
     report.nodes(trial);
     return this.#resumeClient(workload, subjectOfNodes(trial), durabilityOf(trial));
   }
@@ -126,7 +125,7 @@ export class UnattendedInit {
     subject: ClientSubject,
     durability: text.Durability,
   ): Promise<ExitCode> | ExitCode {
-    if (workload.is === 'blank') return this.#askForType([]);
+    if (workload.is === 'blank') return this.#askForType(workload.settings, [], durability);
     if (workload.is !== 'client') return this.#tryWorkload();
     const { run, ...settings } = workload.settings;
     if (run === text.blankMark) return this.#withClient(settings, subject, durability, undefined);
@@ -140,7 +139,7 @@ export class UnattendedInit {
   }
 
   /** @param source where the guess about the nodes comes from; absent if the user has written them */
-  async #afterNodes(trial: Tried, setup: readonly ExampleRequest[], source?: string): Promise<ExitCode> {
+  async #afterNodes(trial: Tried, settings: WorkloadSettings, source?: string): Promise<ExitCode> {
     const { files, report } = this.#setup;
     report.nodes(trial);
     if (!areRunning(trial)) {
@@ -160,17 +159,18 @@ export class UnattendedInit {
       report.requests(operations, trial);
       const lines = text.requestsLines(
         operations,
-        setup,
+        settings,
         'these requests have written a value and read it back',
       );
       files.setWorkload(seemsToBe.commit() ? lines.toSpliced(1, 0, text.otherTypesLine) : lines);
       this.#assumePromises('kv', durabilityOf(trial));
       return this.#tryWorkload();
     }
-    if (seemsToBe.commit()) return this.#askForType(text.successesOfClients(trial), durabilityOf(trial));
+    if (seemsToBe.commit())
+      return this.#askForType(settings, text.successesOfClients(trial), durabilityOf(trial));
     const type = seemsToBe.lock() ? 'mutex' : 'kv';
     if (type === 'kv' && servesClientsOverHttp(trial)) {
-      files.setWorkload(text.requestsBlankLines(trial));
+      files.setWorkload(text.requestsBlankLines(trial, settings));
       this.#assumePromises('kv', durabilityOf(trial));
       report.noRequests('skerry init could not guess the requests that write and read a key', trial);
       return this.#setup.ask(`Fill in the two requests, which are marked ${text.blankMark}`);
@@ -186,13 +186,17 @@ export class UnattendedInit {
         ? 'no node speaks HTTP to clients, so they need a few lines of code'
         : 'the clients of a lock need a few lines of code',
     );
-    return this.#withClient({ type }, subjectOfNodes(trial), durabilityOf(trial), grounds);
+    return this.#withClient({ ...settings, type }, subjectOfNodes(trial), durabilityOf(trial), grounds);
   }
 
-  #askForType(successes: ClusterTrial['successes'], durability: text.Durability = 'kept'): ExitCode {
+  #askForType(
+    settings: WorkloadSettings,
+    successes: ClusterTrial['successes'],
+    durability: text.Durability,
+  ): ExitCode {
     const { files, report } = this.#setup;
     if (!files.draft.textOf('workload').includes(`type: ${text.blankMark}`))
-      files.setWorkload(text.typeBlankLines(fallbackModel, successes));
+      files.setWorkload(text.typeBlankLines(settings, fallbackModel, successes));
     this.#assumePromises(undefined, durability);
     report.caution(
       'only you can say what clients do. These are the types of workload:',
@@ -212,12 +216,7 @@ export class UnattendedInit {
     durability: text.Durability,
     grounds: text.Grounds,
   ): ExitCode {
-    const needsLevel = workload.type === 'txn' && !('isolation' in workload);
-    const client = this.#setup.writeClient(
-      { ...workload, ...(needsLevel && { isolation: 'read-committed' }) },
-      subject,
-      grounds,
-    );
+    const client = this.#setup.writeClient({ ...workload, ...missingOptionsOf(workload) }, subject, grounds);
     this.#assumePromises(workload.type, durability);
     return this.#setup.askForCalls(client);
   }
@@ -242,4 +241,11 @@ export class UnattendedInit {
       'Write a request that replicates or commits, or the settings or the "setup" that connect the nodes',
     );
   }
+}
+
+/** A weak isolation cannot cause a false alarm, whereas any guess about a lease could. */
+function missingOptionsOf(workload: { readonly type: text.ClientType }): WorkloadSettings {
+  if (workload.type === 'txn' && !('isolation' in workload)) return { isolation: 'read-committed' };
+  const lacksLease = workload.type === 'mutex' && !('lease' in workload || 'expires' in workload);
+  return lacksLease ? { lease: text.blankMark } : {};
 }

@@ -24,9 +24,12 @@ import { type TriedOperation, workloadTrial } from './workload-trial.ts';
 /** Entries of `machines`, as a scenario writes them. */
 export type MachineEntries = Readonly<Record<string, string | object>>;
 
+/** Keys of `workload` that do not depend on its operations, such as `setup` and `timeout`, as a scenario writes them. */
+export type WorkloadSettings = Readonly<Record<string, unknown>>;
+
 export type ClusterJob = NodesJob | { readonly kind: 'workload'; readonly file: string };
 
-type NodesJob = { readonly file: string; readonly machines: MachineEntries } & (
+type NodesJob = { readonly file: string; readonly machines: MachineEntries; readonly setup?: unknown } & (
   | { readonly kind: 'launcher' }
   | ({ readonly kind: 'operations' } & Omit<OperationSearch, 'source'>)
 );
@@ -58,10 +61,12 @@ interface Unloaded {
   readonly problems: readonly Problem[];
 }
 
-/** Loads machines with a workload that only serves to give them a client. */
-export function loadNodes(machines: MachineEntries, file: string): Promise<Loading> {
+/** Loads machines with a workload that only serves to give them a client, and to set them up. */
+export function loadNodes(machines: MachineEntries, file: string, setup?: unknown): Promise<Loading> {
   const workload = { model: 'kv', clients: 1, requests: { get: 'GET http://localhost/{key}' } };
-  return loadScenario(file, { draft: readValue({ machines, workload }, file) });
+  return loadScenario(file, {
+    draft: readValue({ machines, workload: setup === undefined ? workload : { ...workload, setup } }, file),
+  });
 }
 
 /** How long to watch a launcher. This is generous because it may pause between starting one node and the next. */
@@ -111,7 +116,7 @@ async function tryNodes(job: NodesJob, { heartbeat }: JobContext): Promise<Clust
       ? { run: entry, ...supervised }
       : { ...entry, ...('run' in entry && supervised) },
   ]);
-  const loading = await loadNodes(Object.fromEntries(machines), job.file);
+  const loading = await loadNodes(Object.fromEntries(machines), job.file, job.setup);
   if (!loading.ok) return { problems: loading.problems };
   const { scenario, catalogue, module = '.', modules } = loading.loaded;
   const runs = Object.values(job.machines).flatMap((entry) =>
@@ -124,7 +129,7 @@ async function tryNodes(job: NodesJob, { heartbeat }: JobContext): Promise<Clust
     named === 'javascript' || named === 'go'
       ? modules.map((path) => textIn(join(module, path))).join('\n')
       : ((language && ownSource(sourceFiles[language])) ?? '');
-  const idlePlan = { setup: [], examples: [], isCommit: false, goal: 'start', source } as const;
+  const idlePlan = { examples: [], isCommit: false, goal: 'start', source } as const;
 
   // A run may be restarted, so `start` recreates the watch and the finder, and only the last attempt's results are kept.
   let [watch, finder] = [new LauncherWatch(), new OperationFinder(idlePlan)];

@@ -4,6 +4,7 @@ import { dirname } from 'node:path';
 import type { Problem, UnhealthyProgram } from '../../engine/index.ts';
 import { isCommand } from '../../engine/scenario/machines/command.ts';
 import { literalVariables, withoutPlaceholders } from '../../engine/scenario/machines/placeholders.ts';
+import { escapeTemplate } from '../../http/template.ts';
 import { relativePath } from '../../platform/paths.ts';
 import { shellWord } from '../../platform/shell.ts';
 import { moduleAround } from '../../programs/commands/go.ts';
@@ -18,19 +19,14 @@ import {
   type ClusterTrial,
   loadNodes,
   type MachineEntries,
+  type WorkloadSettings,
   type WorkloadTrial,
 } from './cluster-job.ts';
 import { hasRpcOnly } from './go-programs.ts';
 import { runsOnLinux } from './linux-program.ts';
 import { type ClusterNode, type ClusterStart, clusterStarts, withoutRivals } from './nodes.ts';
 import type { SearchGoal } from './operation-finder.ts';
-import {
-  type ExampleRequest,
-  exampleRequests,
-  headlineOfProject,
-  isIntroduction,
-  readmeText,
-} from './readme.ts';
+import { exampleRequests, headlineOfProject, isIntroduction, readmeText } from './readme.ts';
 import { words } from './words.ts';
 
 /** Machines that did not load, or whose trial had to be broken off. */
@@ -44,8 +40,8 @@ export type Tried = ClusterTrial | Untried;
 
 export interface TriedCluster {
   readonly start: ClusterStart;
-  /** The requests from the README without which the nodes do not find each other. */
-  readonly setup: readonly ExampleRequest[];
+  /** Its `setup` has the requests from the README without which the nodes do not find each other. */
+  readonly settings: WorkloadSettings;
   readonly trial: Tried;
 }
 
@@ -261,10 +257,10 @@ export class ClusterSearch {
   async tryMachines(
     machines: MachineEntries,
     goal: SearchGoal,
-    setup: readonly ExampleRequest[] = [],
+    { setup }: WorkloadSettings = {},
   ): Promise<Tried> {
     // Only this thread can show the progress of a build, whose result the worker then finds in the cache.
-    const loading = await loadNodes(machines, this.#file);
+    const loading = await loadNodes(machines, this.#file, setup);
     if (!loading.ok) return { problems: loading.problems };
     const plan = { setup, goal, examples: this.#examples, isCommit: words.commit.test(headlineOfProject()) };
     const trial = await this.#perform<ClusterTrial>({
@@ -293,7 +289,7 @@ export class ClusterSearch {
 
   /** Tries a start, and then each change that the latest trial suggests. */
   async #try(start: ClusterStart, goal: SearchGoal, changes: readonly Change[]): Promise<TriedCluster> {
-    let tried: TriedCluster = { start, setup: [], trial: await this.tryMachines(machinesOf(start), goal) };
+    let tried: TriedCluster = { start, settings: {}, trial: await this.tryMachines(machinesOf(start), goal) };
     for (const change of changes) tried = await this.#changed(tried, goal, change);
     const { restarted = [] } = 'problems' in tried.trial ? {} : tried.trial;
     const nodes = tried.start.nodes.map((node) => ({ ...node, needsRestart: restarted.includes(node.name) }));
@@ -303,7 +299,7 @@ export class ClusterSearch {
   readonly #introduced: Change = (start, trial) => {
     const isComplete = meritOf({ trial }) === meritMax && trial.connected.length === trial.programs.length;
     const setup = isComplete ? [] : this.#introductions(start, trial);
-    return setup.length > 0 ? { setup } : undefined;
+    return setup.length > 0 ? { settings: { setup } } : undefined;
   };
 
   /** Keeps a change of the nodes unless it does harm, and a set-up only if it helps. */
@@ -313,23 +309,24 @@ export class ClusterSearch {
         ? undefined
         : change(tried.start, tried.trial);
     if (changed === undefined) return tried;
-    const { start, setup } = { ...tried, ...changed };
-    const next = { start, setup, trial: await this.tryMachines(machinesOf(start), goal, setup) };
+    const { start, settings } = { ...tried, ...changed };
+    const next = { start, settings, trial: await this.tryMachines(machinesOf(start), goal, settings) };
     const isBetter = meritOf(next) > meritOf(tried) || reachOf(next) > reachOf(tried);
-    return meritOf(next) >= meritOf(tried) && (isBetter || !('setup' in changed)) ? next : tried;
+    return meritOf(next) >= meritOf(tried) && (isBetter || !('settings' in changed)) ? next : tried;
   }
 
   /** The README's requests that seem to tell the nodes about each other, addressed to the machines. */
-  #introductions({ nodes }: ClusterStart, { origins }: ClusterTrial): ExampleRequest[] {
+  #introductions({ nodes }: ClusterStart, { origins }: ClusterTrial): string[] {
     return this.#examples.flatMap((example) => {
       const { hostname, pathname, port, search } = new URL(example.url);
       const named = nodes.find(({ name }) => name === hostname);
       const node = nodes.find(({ ports }) => ports?.has(Number(port)));
       const published = node ? `//${node.name}:${node.ports!.get(Number(port))}` : `:${port}`;
       const origin = origins.find((url) => url.endsWith(named ? `//${hostname}:${port}` : published));
-      return isIntroduction(example) && origin !== undefined
-        ? { ...example, url: origin + pathname + search }
-        : [];
+      if (!isIntroduction(example) || origin === undefined) return [];
+      const { method, body } = example;
+      const text = body === null ? '' : ` ${typeof body === 'string' ? body : JSON.stringify(body)}`;
+      return escapeTemplate(`${method} ${origin}${pathname}${search}${text}`);
     });
   }
 

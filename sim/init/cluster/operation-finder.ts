@@ -8,7 +8,6 @@ import type { InspectedThread, ProgramInspector } from '../../engine/world/progr
 import { CookieJar } from '../../http/client/cookies.ts';
 import { deliver, type Sender } from '../../http/client/exchange.ts';
 import type { Replica } from '../../http/client/replicas.ts';
-import { retryPolicies, sendWithRetries } from '../../http/client/retry-policies.ts';
 import {
   excerptOf,
   type Received,
@@ -23,12 +22,9 @@ import { RouteFinder } from '../../http/routes/finder.ts';
 import { connectionOf } from '../../http/workload/user.ts';
 import { type Clues, getCandidates, putCandidates, type RequestGuess } from './candidates.ts';
 import { absenceIn, leaderIn, refusalIn } from './meanings.ts';
-import type { ExampleRequest } from './readme.ts';
 import { words } from './words.ts';
 
 export interface OperationSearch extends Omit<Clues, 'routes'> {
-  /** The requests that tell the nodes about each other. */
-  readonly setup: readonly ExampleRequest[];
   /** Whether the project calls itself a commit or a saga. The requests of its README are then also sent as they are. */
   readonly isCommit: boolean;
   readonly goal: SearchGoal;
@@ -85,6 +81,8 @@ export interface Findings {
   restarted: string[];
   /** The machines whose programs exit again and again, before they get any request. */
   exiting: string[];
+  /** Why the `setup` of the workload has failed, if it has. */
+  setUpFailure?: string | undefined;
   operations?: Operations;
 }
 
@@ -116,7 +114,6 @@ const spreadWrites = 12;
 /** How much of a response is kept. It is generous because a validator may echo the whole request before it says what is wrong. */
 const answerLengthMax = 600;
 const ownAgent = 'skerry';
-const setUpAttemptsMax = 60;
 
 const bodyOf = (body: unknown) => body !== null && (typeof body === 'string' ? { body } : { json: body });
 
@@ -217,7 +214,7 @@ export class OperationFinder implements ProgramInspector {
       if (owner !== undefined) this.findings.startUpCalls.push([from, owner.id]);
     }
     if (endpoints.length === 0 || this.#plan.goal === 'start') return host.clock.sleep(electionMs[1]!);
-    for (const request of this.#plan.setup) await this.#setUp(request);
+    this.findings.setUpFailure = (await clients.run.workload.setUp?.(clients.context, host))?.message;
     const clues = new Map<string, Clues>();
     for (const [group, members] of groupBy(endpoints, (endpoint) => endpoint.group))
       clues.set(group, { ...this.#plan, routes: await this.#routesOf(members) });
@@ -244,17 +241,6 @@ export class OperationFinder implements ProgramInspector {
       };
       return;
     }
-  }
-
-  /** As in a run, the request is repeated until it succeeds, since a node may turn it down until it has become the leader. */
-  async #setUp({ method, url, body }: ExampleRequest): Promise<void> {
-    await sendWithRetries(
-      { ...retryPolicies.clusterSetUp, attempts: setUpAttemptsMax },
-      {
-        send: () => this.#deliver(url, { method, path: '', ...bodyOf(body) }),
-        sleep: (ms) => this.#host.clock.sleep(ms),
-      },
-    );
   }
 
   async #sendExamples(endpoints: readonly Endpoint[]): Promise<void> {

@@ -7,13 +7,12 @@ import { stringify } from 'yaml';
 import { checksFor, ladderOf, type Rung } from '../../../scenarios/general/ladder.ts';
 import { distinctBy } from '../../check/collections.ts';
 import { titleOf } from '../../http/requests/routes.ts';
-import { escapeTemplate } from '../../http/template.ts';
 import type { NodeCommand } from '../reading/scripts.ts';
 import type { RequestGuess } from './candidates.ts';
 import { entryOf } from './cluster.ts';
-import type { ClusterTrial, MachineEntries } from './cluster-job.ts';
+import type { ClusterTrial, MachineEntries, WorkloadSettings } from './cluster-job.ts';
 import type { Operations, Success } from './operation-finder.ts';
-import { type ExampleRequest, readmeText } from './readme.ts';
+import { readmeText } from './readme.ts';
 import { words } from './words.ts';
 
 export const blankMark = 'TODO';
@@ -131,7 +130,7 @@ export function machineBlankLines(program: NodeCommand | undefined, source: stri
   ];
 }
 
-function requestEntry(operation: Operations['put'] & { readonly place?: string }): string | object {
+export function requestEntry(operation: Operations['put'] & { readonly place?: string }): string | object {
   const { method, path, query, body, json, headers, place, refused, missing, leader } = operation;
   const request = [
     `${method} ${path}${query === undefined ? '' : `?${query}`}`,
@@ -151,20 +150,16 @@ function requestEntry(operation: Operations['put'] & { readonly place?: string }
   return more.length === 0 ? request : { request, ...Object.fromEntries(more) };
 }
 
-const setupLines = (setup: readonly ExampleRequest[]): string[] =>
-  setup.length === 0
-    ? []
-    : [
-        'setup:',
-        ...setup.map(({ method, url, body }) => {
-          const text = body === null ? '' : ` ${typeof body === 'string' ? body : JSON.stringify(body)}`;
-          return `  - ${inline(escapeTemplate(`${method} ${url}${text}`))}`;
-        }),
-      ];
+const settingsLines = (settings: WorkloadSettings): string[] =>
+  Object.entries(settings).flatMap(([key, value]) =>
+    Array.isArray(value)
+      ? [`${key}:`, ...value.map((item) => `  - ${inline(item)}`)]
+      : `${key}: ${inline(value)}`,
+  );
 
 export const requestsLines = (
   { targets, put, get }: Operations,
-  setup: readonly ExampleRequest[],
+  settings: WorkloadSettings,
   grounds: Grounds,
 ): string[] => [
   asked(questions.use, grounds),
@@ -172,7 +167,7 @@ export const requestsLines = (
   ...indented([
     'model: kv',
     `target: ${inline(targets.length === 1 ? targets[0] : targets)}`,
-    ...setupLines(setup),
+    ...settingsLines(settings),
     'requests:',
     ...indented([...entryLines('put', requestEntry(put)), ...entryLines('get', requestEntry(get))]),
   ]),
@@ -227,14 +222,14 @@ export interface FallbackModel {
 export const fallbackLines = (
   { model, misses }: FallbackModel,
   requests: readonly Success[],
-  setup: readonly ExampleRequest[],
+  settings: WorkloadSettings,
 ): string[] => [
   asked(questions.use, undefined),
   `# model: ${model} cannot judge ${misses}.`,
   'workload:',
   ...indented([
     `model: ${model}`,
-    ...setupLines(setup),
+    ...settingsLines(settings),
     'requests: # Where each needs a new id, write {uuid} in place of a fixed one.',
     ...indented(
       Object.entries(workloadOfModel(model, requests).requests).flatMap((entry) => entryLines(...entry)),
@@ -259,19 +254,20 @@ function choiceLines(fallback: FallbackModel | undefined, successes: readonly Su
 
 /** The paragraph for a system about whose use only its owner can say anything, such as a commit or a saga. */
 export const typeBlankLines = (
+  settings: WorkloadSettings,
   fallback: FallbackModel | undefined,
   successes: readonly Success[],
 ): string[] => [
   `# ${questions.use} ${blankMark}: write the type that fits, and run skerry init again, which writes a client for it.`,
   ...choiceLines(fallback, successes),
-  `workload: { type: ${blankMark}, run: ${blankMark} }`,
+  `workload: ${inline({ type: blankMark, run: blankMark, ...settings })}`,
 ];
 
 /** The comment that says how to get a client for another workload than the guessed one. */
 export const otherTypesLine = `# For a client of another kind, write workload: { type: ${Object.keys(clientTypes).join('|')}, run: ${blankMark} }, and run skerry init again.`;
 
 /** The paragraph for a cluster that speaks HTTP, and in which no put and get were found. */
-export function requestsBlankLines(trial: ClusterTrial): string[] {
+export function requestsBlankLines(trial: ClusterTrial, settings: WorkloadSettings): string[] {
   const { origins, routes, peerRoutes } = trial;
   const open = routes.filter((route) => !peerRoutes.includes(route)).slice(0, routesShownMax);
   const put: RequestGuess = {
@@ -286,6 +282,7 @@ export function requestsBlankLines(trial: ClusterTrial): string[] {
     ...indented([
       'model: kv',
       `target: ${inline(origins)}`,
+      ...settingsLines(settings),
       ...(open.length > 0 ? [`# The nodes have ${open.join(', ')}.`] : []),
       'requests:',
       ...indented([...entryLines('put', requestEntry(put)), `get: GET /${blankMark}/{key} -> value`]),
@@ -300,9 +297,12 @@ export const laterLines = [
   `workload: ${blankMark}`,
 ];
 
+const leaseTask = `# ${blankMark}: write after how long a lock expires, as in lease: 10s. If it never does, write expires: false instead.`;
+
 /** @param workload its `type`, the `run` of its client if it has one, and its options */
-export const clientLines = (workload: object, grounds: Grounds): string[] => [
+export const clientLines = (workload: WorkloadSettings, grounds: Grounds): string[] => [
   asked(questions.use, grounds),
+  ...(workload.lease === blankMark ? [leaseTask] : []),
   ...(grounds === undefined ? [] : [otherTypesLine]),
   `workload: ${inline(workload)}`,
 ];
@@ -338,7 +338,7 @@ export const promiseLines = ({ type, guarantee, isCache, durability }: Promises)
 
 /** What is assumed about the promises of each kind of system, and how to correct that. */
 const assumptions: Readonly<Record<Exclude<ClientType, 'kv'>, string>> = {
-  mutex: 'a lock never has two holders. If it expires, add its lease to the workload, as in lease: 10s',
+  mutex: 'a lock never has two holders while its lease lasts',
   transfer: 'a transfer takes effect on both accounts or on neither',
   txn: 'transactions have the isolation that the workload names',
   book: 'a booking takes all of its items or none',

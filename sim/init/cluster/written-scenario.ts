@@ -1,13 +1,15 @@
 /** Reads how far a scenario that already exists answers the questions of `skerry init`. */
 import { parseDocument } from 'yaml';
 import { isMap } from '../../check/plain.ts';
+import type { WorkloadSettings } from './cluster-job.ts';
 import { isNodePackage, languageOf } from './languages.ts';
 import { describesCluster } from './readme.ts';
 import { blankMark, type ClientType, clientTypes, questions } from './scenario-text.ts';
 
 /** `functions` are exported by the machines themselves, whereas a `client` is a program of its own. Its `run` may be a blank. */
 export type WrittenWorkload =
-  | { readonly is: 'blank' | 'requests' | 'functions' }
+  | { readonly is: 'requests' | 'functions' }
+  | { readonly is: 'blank'; readonly settings: WorkloadSettings }
   | { readonly is: 'client'; readonly settings: { readonly type: ClientType; readonly run: unknown } };
 
 /** Undefined if the scenario is not that of a cluster of programs. */
@@ -23,13 +25,13 @@ export function workloadOfCluster(text: string): WrittenWorkload | undefined {
     return 'run' in workload
       ? { is: 'client', settings: { ...workload, type: workload.type as ClientType, run: workload.run } }
       : { is: 'functions' };
+  const { model, type, run, target, requests: _, ...settings } = workload;
   const requests = isMap(workload.requests) ? Object.values(workload.requests) : [];
   const hasRequests = requests.some((request) => !JSON.stringify(request).includes(`/${blankMark}/`));
-  if (hasRequests) return isOurs || workload.model === 'kv' ? { is: 'requests' } : undefined;
-  if (workload.type !== undefined && workload.type !== blankMark)
-    return isOurs ? { is: 'functions' } : undefined;
-  return isOurs || workload.model === 'kv' || areNodes(Object.values(scenario.machines))
-    ? { is: 'blank' }
+  if (hasRequests) return isOurs || model === 'kv' ? { is: 'requests' } : undefined;
+  if (type !== undefined && type !== blankMark) return isOurs ? { is: 'functions' } : undefined;
+  return isOurs || model === 'kv' || areNodes(Object.values(scenario.machines))
+    ? { is: 'blank', settings }
     : undefined;
 }
 
