@@ -10,12 +10,18 @@ import { thinPassLines } from '../words/treatment.ts';
 
 export function guaranteeLines(result: Result, style: Style): string[] {
   const { guarantees = [], file } = result.sweep;
-  if (guarantees.length === 0) return [];
+  if (guarantees.every(({ held, broken }) => held + broken === 0)) return [];
   const { faint, command } = style.palette;
   const rows = guarantees.map((guarantee) => ({ guarantee, ...resultOf(guarantee, style) }));
   const nameWidth = Math.max(...guarantees.map(({ check }) => check.length));
   const textWidth = Math.max(...rows.map(({ text }) => text.length));
-  const replay = ['skerry replay', file, result.origin?.overrides ?? []].flat().join(' ');
+  const replay = [
+    'skerry replay',
+    /^[\w./:@-]+$/.test(file) ? file : `'${file}'`,
+    result.origin?.overrides ?? [],
+  ]
+    .flat()
+    .join(' ');
   return [
     ...rows.flatMap(({ guarantee, text, paint }) => {
       const { check, binding, counterexample, reason } = guarantee;

@@ -2,6 +2,7 @@
 import type { Option } from '../../protocols/options.ts';
 import type { Operation } from '../../sim/check/index.ts';
 import type { Check } from '../../sim/engine/index.ts';
+import { omitted } from '../../sim/engine/verdict/exemptions.ts';
 
 export type HistoryCheck = Extract<Check, { judge: unknown }>;
 
@@ -18,9 +19,12 @@ const isMiss = ({ f, type, output = null }: Operation): boolean =>
 export const allowingMisses = (check: HistoryCheck): HistoryCheck => ({
   ...check,
   options: { ...check.options, misses: missesOption },
-  judge: (run, { misses, ...options }) =>
-    check.judge(
-      misses ? { ...run, history: run.history.filter((operation) => !isMiss(operation)) } : run,
-      options,
-    ),
+  judge(run, { misses, ...options }) {
+    if (!misses) return check.judge(run, options);
+    const history = run.history.filter((operation) => !isMiss(operation));
+    const verdict = check.judge({ ...run, history }, options);
+    if (verdict.verdict !== 'passed') return verdict;
+    const { unjudged } = omitted({ misses: run.history.length - history.length });
+    return { ...verdict, unjudged: { ...verdict.unjudged, ...unjudged } };
+  },
 });

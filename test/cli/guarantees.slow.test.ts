@@ -47,6 +47,10 @@ test('a broken guarantee fails no run, but its command shows a counterexample, a
   );
 });
 
+test('a shard cannot pass either', async () => {
+  expect((await skerry('run', scenarioOf('shard', gossip), '--seeds', '2', '--shard', '1/2')).code).toBe(2);
+});
+
 test('a stall fails the sweep', async () => {
   const file = scenarioOf(
     'stalled',
@@ -70,4 +74,7 @@ test('the misses of a cache break no guarantee', async () => {
     scenarioOf('cache', cache, '[unknown-guarantee: { misses: true }, progress]'),
   );
   expect([code, new Set(Object.values(results))]).toEqual([2, new Set(['held'])]);
+  const binding = scenarioOf('promised', cache, '[linearizable: { misses: true }]');
+  const { report } = await reported('run', binding, '--seed', '1');
+  expect(report.sweeps[0]!.checks.linearizable!.unjudged!.misses).toBeGreaterThan(0);
 });

@@ -98,9 +98,16 @@ test("the README's requests that join the nodes become the set-up, even if they 
   // A set-up that the user has written is used in the search for the requests, and stays.
   const workload = { model: 'kv', timeout: '3s', setup: ['GET http://a:4001/join?port=4002&mine'] };
   write('README.md', '# Raft');
-  write('skerry.yaml', stringify({ machines: parse(read()).machines, workload }));
+  write(
+    'skerry.yaml',
+    stringify({ machines: parse(read()).machines, workload, nemesis: {} }).replace(
+      'workload:',
+      '# Mine\nworkload:',
+    ),
+  );
   expect((await skerry('init')).code).toBe(0);
   expect(parse(read()).workload).toMatchObject({ ...workload, requests: { get: expect.any(String) } });
+  expect(read()).toMatch(/# Mine.*unknown-guarantee/s);
 });
 
 const container = (port: number) => ({
@@ -418,6 +425,14 @@ test('a project that init does not recognise gets blanks and no toy protocol, wh
   expect((await unknown.skerry('init')).code).toBe(2);
   expect(parse(unknown.read()).machines.node.run).toBe('TODO');
   expect((await unknown.skerry('init')).out).toContain('Fill in the machines');
+  unknown.write('skerry.yaml', unknown.read().replace('args: []', 'args: [ }'));
+  expect(await unknown.skerry('init')).toMatchObject({
+    code: 64,
+    error: expect.stringContaining('skerry.yaml:'),
+  });
+  expect((await project('outer', { 'inner/store.erl': '' }).skerry('init', 'inner')).out).toContain(
+    'inner/skerry.yaml',
+  );
   expect((await project('empty', {}).skerry('init')).out).toContain('my-protocol.ts');
 });
 

@@ -9,10 +9,14 @@ import type { MachineEntries } from '../../init/cluster/cluster-job.ts';
 import type { Language } from '../../init/cluster/languages.ts';
 import { ScenarioDraft } from '../../init/cluster/scenario-draft.ts';
 import {
+  assumedChecksLines,
+  assumedFaultLines,
   blankMark,
   type ClientType,
   clientTypes,
-  isAssumedPromise,
+  type Durability,
+  isAssumed,
+  questions,
   withoutMachineBlank,
 } from '../../init/cluster/scenario-text.ts';
 import { installed, schemaLine } from '../../init/reading/scripts.ts';
@@ -22,8 +26,6 @@ import { textIn } from '../../programs/commands/files.ts';
 
 /** What a client must know about the system, apart from its workload. */
 export type ClientSubject = Omit<ClientRequest, 'type' | 'scenario'> & { readonly language: Language };
-
-const promiseKeys = ['checks', 'nemesis'];
 
 /** Every change is saved at once, so that an interruption loses no answer. */
 export class ClusterFiles {
@@ -54,10 +56,10 @@ export class ClusterFiles {
     return entries.length === 0 || JSON.stringify(entries).includes(`"${blankMark}"`);
   }
 
-  /** Whether the scenario has no promises, or only those that `skerry init` has assumed. */
-  get lacksPromises(): boolean {
-    const text = this.draft.textOf(...promiseKeys);
-    return text === '' || isAssumedPromise(text);
+  /** Whether the user has yet to give this key a value, although `skerry init` may have assumed one. */
+  lacks(key: 'checks' | 'nemesis'): boolean {
+    const text = this.draft.textOf(key);
+    return text === '' || isAssumed(text);
   }
 
   setMachines(lines: readonly string[]): void {
@@ -74,8 +76,22 @@ export class ClusterFiles {
     this.#set(['workload'], lines);
   }
 
-  setPromises(lines: readonly string[]): void {
-    this.#set(promiseKeys, lines);
+  setChecks(lines: readonly string[]): void {
+    this.#set(['checks'], lines);
+  }
+
+  setFaults(lines: readonly string[]): void {
+    this.#set(['nemesis'], lines);
+  }
+
+  /** Writes what is assumed about the promises that the user has not stated. Only a store has a choice of checks. */
+  assumePromises(type: ClientType | undefined, durability: Durability): void {
+    if (this.lacks('checks')) {
+      // The answer about crashes refers to the checks, and so has to follow them.
+      if (this.lacks('nemesis')) this.draft.replace(['nemesis'], []);
+      this.setChecks(type === 'kv' ? assumedChecksLines : []);
+    }
+    if (this.lacks('nemesis')) this.setFaults(assumedFaultLines(type, durability));
   }
 
   /** The client for a workload, without writing it. */
@@ -106,7 +122,10 @@ export class ClusterFiles {
   }
 
   #set(keys: readonly string[], lines: readonly string[]): void {
-    this.draft.replace(keys, lines);
+    const old = this.draft.textOf(...keys);
+    const isOurs = Object.values(questions).some((question) => old.includes(question));
+    const comments = isOurs ? [] : old.split('\n').filter((line) => line.trimStart().startsWith('#'));
+    this.draft.replace(keys, [...comments.map((line) => line.trim()), ...lines]);
     this.#write(this.#file, this.draft.text);
   }
 

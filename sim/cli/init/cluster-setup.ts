@@ -121,7 +121,13 @@ export class ClusterSetup {
     grounds: text.Grounds,
   ): ClientProgram {
     const { type, ...options } = workload;
+    const isKept = !this.files.isUntouched(subject);
     const client = this.files.writeClient(type, subject);
+    if (isKept)
+      this.report.caution(
+        `${this.files.shown(callsFileOf(client))} has been edited, so it stays as it is`,
+        'For a new client, move it away, and run skerry init again.',
+      );
     const guessed = subject.addresses.flatMap(({ address, isGuess }) => (isGuess ? address : []));
     if (guessed.length > 0)
       this.report.caution(

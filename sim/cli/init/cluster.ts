@@ -1,6 +1,7 @@
 /** `skerry init` for a cluster: decides whether the project is one, and has its scenario written, with or without questions. */
 
 import { existsSync } from 'node:fs';
+import { parseDocument } from 'yaml';
 import { listed } from '../../../reports/words/faults.ts';
 import { ClusterSearch, copiesNameEachOther, mayBeCluster } from '../../init/cluster/cluster.ts';
 import type { WorkloadSettings } from '../../init/cluster/cluster-job.ts';
@@ -10,8 +11,10 @@ import { loneProgram } from '../../init/cluster/lone-program.ts';
 import { type ClusterStart, clusterFolders, isPackage, lockServer } from '../../init/cluster/nodes.ts';
 import { describesCluster } from '../../init/cluster/readme.ts';
 import { workloadOfCluster } from '../../init/cluster/written-scenario.ts';
+import { badScenarios } from '../../platform/usage-error.ts';
 import { textIn } from '../../programs/commands/files.ts';
 import { noteProject } from '../../programs/secrets/secrets.ts';
+import { loadScenario } from '../../sweep/load/load.ts';
 import type { CommandContext } from '../command.ts';
 import { type ExitCode, exitCodes } from '../exit.ts';
 import { type ClusterPlace, ClusterSetup } from './cluster-setup.ts';
@@ -84,7 +87,12 @@ class ClusterInit {
   }
 
   async resume(): Promise<ExitCode | undefined> {
-    const workload = workloadOfCluster(textIn(this.#setup.place.file));
+    const { file } = this.#setup.place;
+    if (parseDocument(textIn(file)).errors.length > 0) {
+      const loading = await loadScenario(file);
+      if (!loading.ok) throw badScenarios(loading.problems);
+    }
+    const workload = workloadOfCluster(textIn(file));
     if (workload === undefined) return undefined;
     const asked = workload.is === 'blank' ? await this.#interview([], workload.settings) : undefined;
     return asked ?? this.#unattended.resume(workload);

@@ -17,6 +17,7 @@ import { isFile, readManifest, schemaLine } from '../../init/reading/scripts.ts'
 import { joinPath } from '../../platform/paths.ts';
 import { shellWord } from '../../platform/shell.ts';
 import { UsageError, unwritable } from '../../platform/usage-error.ts';
+import { isFolder } from '../../programs/commands/files.ts';
 import { defaultScenario } from '../../sweep/load/scenario-files.ts';
 import { milliseconds, near, quoted } from '../arguments.ts';
 import type { Command, CommandContext, ParsedArgs } from '../command.ts';
@@ -88,12 +89,14 @@ async function initCommand(given: ParsedArgs, context: CommandContext): Promise<
       'To write another scenario, name it: skerry init other.yaml',
     );
   };
-  if (path === undefined ? existsSync(defaultScenario) : /\.ya?ml$/.test(path) && !isComposeFile(path)) {
-    const [folder, file] = [dirname(path ?? '.'), basename(path ?? defaultScenario)];
+  const setUpIn = (folder: string, file: string): Promise<ExitCode> => {
     if (!existsSync(folder)) throw new UsageError(`the folder ${folder} does not exist`);
     if (folder !== '.') process.chdir(folder);
     return setUp({ folder, file }, { of: 'scenario', folder, file, budgetMs });
-  }
+  };
+  if (path !== undefined && isFolder(path)) return setUpIn(path, defaultScenario);
+  if (path === undefined ? existsSync(defaultScenario) : /\.ya?ml$/.test(path) && !isComposeFile(path))
+    return setUpIn(dirname(path ?? '.'), basename(path ?? defaultScenario));
   const place = { folder: '.', file: defaultScenario, named: path };
   if (path !== undefined && isStartCommand(path))
     return setUp(place, { of: 'command', command: path, budgetMs });

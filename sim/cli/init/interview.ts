@@ -205,6 +205,7 @@ export class Interview {
 
   async #tryOperations(operations: Operations): Promise<ExitCode> {
     this.#setup.files.setWorkload(text.requestsLines(operations, this.#settings, undefined));
+    this.#setup.files.assumePromises('kv', durabilityOf(this.#trial!));
     const repairs = this.#repairsOf({ put: operations.put, get: operations.get });
     return this.#askAgain(await this.#setup.tryWorkload(), 'kv', repairs);
   }
@@ -287,39 +288,24 @@ export class Interview {
 
   async #askForPromises(type: text.ClientType | undefined): Promise<void> {
     const { files } = this.#setup;
-    if (!files.lacksPromises) return;
-    const assumed = {
-      type,
-      isCache: seemsToBe.cache(),
-      durability: this.#trial ? durabilityOf(this.#trial) : 'kept',
-    } as const;
-    files.setPromises(text.assumedPromiseLines(assumed));
-    const yesOrNo = (question: string, initial: boolean) =>
-      this.#prompts.choose(
-        question,
-        [
-          [true, 'Yes'],
-          [false, 'No'],
-        ],
-        initial,
-      );
-    const isCache =
-      type === 'kv' && (await yesOrNo('Is it a cache, in which any read may miss?', assumed.isCache));
-    const rungs = ladderOf(isCache).map((rung): Choice<Rung> => [rung, `${rung.check}: ${rung.promise}`]);
-    const guarantee =
-      type === 'kv'
-        ? await this.#prompts.choose<Rung | undefined>(text.questions.promise, [
-            [undefined, 'I do not know: show me which guarantees hold'],
-            ...rungs.toReversed(),
-          ])
-        : undefined;
-    const survives = await yesOrNo(
-      'Must that hold when nodes crash and restart?',
-      assumed.durability === 'kept',
-    );
-    files.setPromises(
-      text.promiseLines({ type, guarantee, isCache, durability: survives ? 'kept' : 'forgotten' }),
-    );
+    const durability = this.#trial ? durabilityOf(this.#trial) : 'kept';
+    files.assumePromises(type, durability);
+    if (type === 'kv' && files.lacks('checks')) {
+      const isCache = await this.#confirm('Is it a cache, in which any read may miss?', seemsToBe.cache());
+      const rungs = ladderOf(isCache).map((rung): Choice<Rung> => [rung, `${rung.check}: ${rung.promise}`]);
+      const guarantee = await this.#prompts.choose<Rung | undefined>(text.questions.promise, [
+        [undefined, 'I do not know: show me which guarantees hold'],
+        ...rungs.toReversed(),
+      ]);
+      files.setChecks(text.checksLines(guarantee, isCache));
+    }
+    if (files.lacks('nemesis'))
+      files.setFaults(text.faultLines(await this.#confirm(text.questions.crashes, durability === 'kept')));
+  }
+
+  #confirm(question: string, initial: boolean): Promise<boolean> {
+    const choices = [true, false].map((answer): Choice<boolean> => [answer, answer ? 'Yes' : 'No']);
+    return this.#prompts.choose(question, choices, initial);
   }
 
   /** Tries the nodes. If they need an order, restarts or the README's requests that join them, those become part of the answer. */

@@ -141,7 +141,8 @@ export class TrialReport {
       const { title, hasSucceeded, reached } = operation;
       if (unheard.includes(operation))
         this.caution(`${title} succeeded, but no other node heard of it within ${virtual(watchUs)}`);
-      else if (!hasSucceeded) this.caution(`${title} did not succeed`);
+      else if (!hasSucceeded)
+        this.caution('one kind of operation never succeeded. Its last attempt was:', title);
       else this.good(`${title} succeeded${reached ? `, and reached ${listed(reached)}` : ''}`);
     }
     if (gaveUpUs !== undefined)
@@ -152,7 +153,7 @@ export class TrialReport {
     const broken = reasons.filter((reason) => reason.type === 'client');
     this.#cautions(broken.map((reason) => [reasonText(reason), ...reason.output.map((line) => `│ ${line}`)]));
     this.#cautions(violations.map(({ message }) => [`without any fault, ${message}`]));
-    const hasWorked = operations.some(({ hasSucceeded }) => hasSucceeded);
+    const hasWorked = operations.length > 0 && operations.every(({ hasSucceeded }) => hasSucceeded);
     if (!hasWorked || broken.length > 0) return 'fails';
     return unheard.length > 0 ? 'unheard' : 'works';
   }

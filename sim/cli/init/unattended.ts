@@ -134,7 +134,7 @@ export class UnattendedInit {
     if (run !== own.run || !files.isUntouched(subject)) return this.#tryWorkload();
     // The user may have changed the type, so the blanks are written again.
     files.writeClient(settings.type, subject);
-    this.#assumePromises(settings.type, durability);
+    this.#setup.files.assumePromises(settings.type, durability);
     return this.#setup.askForCalls(own);
   }
 
@@ -163,7 +163,7 @@ export class UnattendedInit {
         'these requests have written a value and read it back',
       );
       files.setWorkload(seemsToBe.commit() ? lines.toSpliced(1, 0, text.otherTypesLine) : lines);
-      this.#assumePromises('kv', durabilityOf(trial));
+      this.#setup.files.assumePromises('kv', durabilityOf(trial));
       return this.#tryWorkload();
     }
     if (seemsToBe.commit())
@@ -171,7 +171,7 @@ export class UnattendedInit {
     const type = seemsToBe.lock() ? 'mutex' : 'kv';
     if (type === 'kv' && servesClientsOverHttp(trial)) {
       files.setWorkload(text.requestsBlankLines(trial, settings));
-      this.#assumePromises('kv', durabilityOf(trial));
+      this.#setup.files.assumePromises('kv', durabilityOf(trial));
       report.noRequests('skerry init could not guess the requests that write and read a key', trial);
       return this.#setup.ask(`Fill in the two requests, which are marked ${text.blankMark}`);
     }
@@ -197,7 +197,7 @@ export class UnattendedInit {
     const { files, report } = this.#setup;
     if (!files.draft.textOf('workload').includes(`type: ${text.blankMark}`))
       files.setWorkload(text.typeBlankLines(settings, fallbackModel, successes));
-    this.#assumePromises(undefined, durability);
+    this.#setup.files.assumePromises(undefined, durability);
     report.caution(
       'only you can say what clients do. These are the types of workload:',
       ...Object.entries(text.clientTypes).map(([type, about]) => `${type.padEnd(8)}  ${about}`),
@@ -217,19 +217,16 @@ export class UnattendedInit {
     grounds: text.Grounds,
   ): ExitCode {
     const client = this.#setup.writeClient({ ...workload, ...missingOptionsOf(workload) }, subject, grounds);
-    this.#assumePromises(workload.type, durability);
+    this.#setup.files.assumePromises(workload.type, durability);
     return this.#setup.askForCalls(client);
   }
 
   #leaveUseForLater(): void {
     this.#setup.files.setWorkload(text.laterLines);
-    this.#assumePromises(seemsToBe.commit() ? undefined : seemsToBe.lock() ? 'mutex' : 'kv', 'kept');
-  }
-
-  #assumePromises(type: text.ClientType | undefined, durability: text.Durability): void {
-    const { files } = this.#setup;
-    if (files.lacksPromises)
-      files.setPromises(text.assumedPromiseLines({ type, durability, isCache: seemsToBe.cache() }));
+    this.#setup.files.assumePromises(
+      seemsToBe.commit() ? undefined : seemsToBe.lock() ? 'mutex' : 'kv',
+      'kept',
+    );
   }
 
   async #tryWorkload(): Promise<ExitCode> {

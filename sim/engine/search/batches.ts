@@ -9,7 +9,7 @@ import type { AskedSeeds, Searchable, SeedBatch } from './method.ts';
 import { methodOf } from './method.ts';
 import { onlyRepeatsWrongData } from './repetition.ts';
 import { withSingleFaults } from './single-fault-phase.ts';
-import { hasOnlyWarnings, judgeSweep, lacksEvidence } from './sweep.ts';
+import { hasOnlyWarnings, judgeSweep, lacksEvidence, reasonsOfRuns } from './sweep.ts';
 import { hasTimings, timingSeeds } from './timings.ts';
 
 /** The seeds of a sweep, and when it stops. */
@@ -161,7 +161,8 @@ function maySearchOn(searched: Searchable, outcomes: readonly Outcome[]): boolea
   if (verdict !== 'inconclusive') return verdict === 'passed';
   const undecided = outcomes.filter((outcome) => outcome.verdict === 'inconclusive').length;
   return (
-    reasons.every(({ type }) => type === 'never-true') || (undecided > 0 && 4 * undecided < outcomes.length)
+    reasonsOfRuns(reasons).every(({ type }) => type === 'never-true') ||
+    (undecided > 0 && 4 * undecided < outcomes.length)
   );
 }
 

@@ -34,15 +34,15 @@ export function triedGuarantees(
     const broken = outcomes.filter(
       ({ checks }) => checks[check]?.is === 'exempt' && checks[check].by === 'not promised',
     );
-    const undecided = withResult('undecided');
+    const [held, idle] = [withResult('held').length, withResult('no-subject').length];
     const [shortest] = broken.toSorted((left, right) => left.events - right.events);
-    const first = undecided[0]?.checks[check];
+    const first = withResult('undecided')[0]?.checks[check];
     // The other guarantees stay in the replay, because they decide how long the run waits at its end.
     const replayed = scenario.checks.map((spec) => (spec.name === check ? binding : spec));
     return {
       check,
       binding: textOf(replayed.filter(({ name }) => name !== triedBy)),
-      ...{ held: withResult('held').length, broken: broken.length, undecided: undecided.length },
+      ...{ held, broken: broken.length, undecided: outcomes.length - held - idle - broken.length },
       ...(shortest && { counterexample: { seed: shortest.seed, checks: textOf(replayed) } }),
       ...(first?.is === 'undecided' && { reason: first.why }),
     };

@@ -82,8 +82,8 @@ export function judgeSweep(
   const isDecided = failed.length + aborted.length > 0 || isPart;
   // A method that makes its own scripts goes on after a finding.
   const endedEarly = ended.filter((outcome) => method.scriptFor(outcome) === undefined);
-  const inconclusive = isDecided
-    ? aborted
+  const inconclusive: SweepReason[] = isDecided
+    ? [...aborted]
     : [
         ...searched.catalogue.plugins.flatMap((plugin) => plugin.untested?.(outcomes, facts) ?? []),
         ...withLikelyCause(
@@ -91,9 +91,10 @@ export function judgeSweep(
           outcomes,
           endedEarly,
         ),
-        ...(guarantees.length > 0 ? [{ type: 'unknown-guarantee' as const }] : []),
         ...(stale === undefined ? [] : [{ type: 'stale-acceptance' as const, ...stale }]),
       ];
+  // Not even a shard may pass while a guarantee that it has only tried is broken.
+  if (guarantees.length > 0 && failed.length === 0) inconclusive.push({ type: 'unknown-guarantee' });
   const verdict = failed.length > 0 ? 'failed' : inconclusive.length > 0 ? 'inconclusive' : 'passed';
   const isStillMissing = isPart && verdict === 'passed';
   const unexpected = isStillMissing ? [] : unexpectedReasons(scenario, failed, verdict);
@@ -114,6 +115,10 @@ export function judgeSweep(
     ...(guarantees.length > 0 && { guarantees }),
   };
 }
+
+/** The reasons that other runs could remove, unlike a scenario that names no guarantee. */
+export const reasonsOfRuns = (reasons: readonly SweepReason[]): SweepReason[] =>
+  reasons.filter(({ type }) => type !== 'unknown-guarantee');
 
 /** Whether a sweep is inconclusive only because something has not happened yet, so that further seeds may decide it. */
 export function lacksEvidence(
@@ -138,7 +143,7 @@ export function lacksEvidence(
           'idle-roles',
           'ended-at-finding',
         ].includes(type);
-  const open = reasons.filter(({ type }) => type !== 'unknown-guarantee');
+  const open = reasonsOfRuns(reasons);
   return verdict === 'inconclusive' && open.length > 0 && open.every(mayBeChance);
 }
 

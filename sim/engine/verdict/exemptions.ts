@@ -125,6 +125,7 @@ export const omissions = {
     'writes that earlier ones may have overruled',
   ],
   /** The run has no final reads, or they have stalled. */
+  misses: ['read that found nothing', 'reads that found nothing'],
   'unread keys': ['key that nobody read in the end', 'keys that nobody read in the end'],
   /**
    * Operations failed after the probes, but the failures stopped within the time limit of `progress` once the network and the disks were

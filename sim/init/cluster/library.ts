@@ -1,5 +1,6 @@
 /** Recognises a project that is a library of locks or caches. It has no nodes to start, so each client gets a copy of it. */
 
+import { isMap } from '../../check/plain.ts';
 import { numbered } from '../../engine/scenario/hosts.ts';
 import { UsageError } from '../../platform/usage-error.ts';
 import { isFile, manifestIn, textIn } from '../../programs/commands/files.ts';
@@ -33,7 +34,7 @@ export function libraryOfProject(): Library | undefined {
   const subject = words.lockLibrary.test(headline) ? 'locks' : words.cache.test(headline) && 'caches';
   if (!subject) return undefined;
   const language = languageOfProject() ?? 'javascript';
-  const source = language === 'javascript' ? sourceOfPackage() : language === 'go' ? sourceOfGoLibrary() : '';
+  const source = sourcesOfLibraries[language]?.();
   if (source === undefined) return undefined;
   const store = (['redis', 'postgres'] as const).find((each) => words[each].test(`${headline} ${source}`));
   // Only a library in JavaScript can run without servers, because skerry can call its functions.
@@ -54,7 +55,7 @@ export function libraryOn(
 
 /** The project as a library that talks to the machines of a scenario. Undefined unless all of them are Redis or Postgres. */
 export const libraryOfStores = (machines: MachineEntries): Omit<Library, 'subject'> | undefined =>
-  Object.values(machines).every((entry) => typeof entry === 'object' && 'service' in entry)
+  Object.values(machines).every((entry) => isMap(entry) && 'service' in entry)
     ? talkingTo(machines)
     : undefined;
 
@@ -75,6 +76,12 @@ function talkingTo(machines: MachineEntries): Omit<Library, 'subject'> {
     ),
   };
 }
+
+/** In other languages, nothing shows cheaply whether a project has a program of its own. */
+const sourcesOfLibraries: Readonly<Partial<Record<Language, () => string | undefined>>> = {
+  javascript: sourceOfPackage,
+  go: () => sourceOfGoLibrary(),
+};
 
 const sourceOfGoLibrary = (): string | undefined =>
   new GoPrograms().servers.every((folder) => words.example.test(folder))

@@ -22,6 +22,7 @@ export const questions = {
   nodes: 'How do the nodes start?',
   use: 'How do clients use them?',
   promise: 'What do they promise?',
+  crashes: 'Must that hold when nodes crash and restart?',
 } as const;
 
 /** The workloads for which `skerry init` writes a client, with what clients do in each. */
@@ -121,6 +122,7 @@ export function machineBlankLines(program: NodeCommand | undefined, source: stri
   return [
     machineBlankTask,
     "# {machine} is a node's name, {n} its number, {n+3000} a sum, and {peers localhost:{n+3000}} a list of the others.",
+    '# For a library of locks or caches, name its servers instead, as in redis: { service: redis }.',
     'machines:',
     '  node:',
     `    run: ${inline(run)}`,
@@ -198,7 +200,7 @@ function successLines(successes: readonly Success[]): string[] {
 export const successesOfClients = ({ successes, peerRoutes }: ClusterTrial): Success[] =>
   successes.filter(({ request }) => !peerRoutes.includes(titleOf(request)));
 
-export const isWriteRequest = ({ request }: Success): boolean =>
+const isWriteRequest = ({ request }: Success): boolean =>
   request.method !== 'GET' || JSON.stringify(request).includes('{value');
 
 /** The workload that sends these requests as they are, and leaves the verdict to a model that needs no operations. */
@@ -316,61 +318,49 @@ const withoutCrashes = {
 /** What becomes of the data when the nodes restart. It is `untried` if no value could be written, and their code uses no files. */
 export type Durability = 'kept' | keyof typeof withoutCrashes;
 
-/** What a system promises, as far as the keys `checks` and `nemesis` say that. */
-export interface Promises {
-  /** Undefined for requests that fit no workload. */
-  readonly type: ClientType | undefined;
-  /** For a store: what it guarantees. Undefined if that is unknown. */
-  readonly guarantee: Rung | undefined;
-  readonly isCache: boolean;
-  readonly durability: Durability;
-}
-
-const allFaults = 'nemesis: {} # all kinds of faults, including crashes and power failures';
-const gentleFaults = 'nemesis: { faults: [partition, packet, pause] } # no crashes';
-
-/** The paragraph for promises that the user has stated. */
-export const promiseLines = ({ type, guarantee, isCache, durability }: Promises): string[] => [
+/** The paragraph for the guarantee that the user has stated for a store. Undefined stands for an unknown one. */
+export const checksLines = (guarantee: Rung | undefined, isCache: boolean): string[] => [
   asked(questions.promise, undefined),
-  ...(type === 'kv' ? [`checks: ${checksFor(guarantee, isCache)}`] : []),
-  durability === 'kept' ? allFaults : gentleFaults,
+  `checks: ${checksFor(guarantee, isCache)}`,
 ];
 
-/** What is assumed about the promises of each kind of system, and how to correct that. */
-const assumptions: Readonly<Record<Exclude<ClientType, 'kv'>, string>> = {
-  mutex: 'a lock never has two holders while its lease lasts',
-  transfer: 'a transfer takes effect on both accounts or on neither',
-  txn: 'transactions have the isolation that the workload names',
-  book: 'a booking takes all of its items or none',
+/** The paragraph for a store whose owner has not said what it promises. */
+export const assumedChecksLines = [
+  asked(questions.promise, 'nobody has said, so skerry run shows which guarantees hold'),
+  `# If you know, name it, as in ${checksFor(ladderOf(false).at(-1), false)}. For a cache, write ${checksFor(undefined, true)}.`,
+  `checks: ${checksFor(undefined, false)}`,
+];
+
+const gentleFaults = 'nemesis: { faults: [partition, packet, pause] }';
+
+export const faultLines = (mustSurviveCrashes: boolean, grounds?: Grounds): string[] => [
+  asked(questions.crashes, grounds),
+  mustSurviveCrashes
+    ? 'nemesis: {} # yes: all kinds of faults, including power failures'
+    : `${gentleFaults} # no`,
+];
+
+/** What the workloads other than `kv` always demand. */
+const promises: Readonly<Record<Exclude<ClientType, 'kv'>, string>> = {
+  mutex: 'A lock never has two holders while its lease lasts.',
+  transfer: 'A transfer takes effect on both accounts or on neither.',
+  txn: 'Transactions are atomic, and have the isolation that the workload names.',
+  book: 'A booking takes all of its items or none.',
 };
 
-/** The paragraph for a system whose owner has not said what it promises. */
-export function assumedPromiseLines({ type, isCache, durability }: Omit<Promises, 'guarantee'>): string[] {
-  const ofStore = [
-    asked(questions.promise, 'nobody has said, so skerry run shows which guarantees hold'),
-    isCache
-      ? '# The README speaks of a cache, so any read may miss. If yours must not, delete the option.'
-      : `# If you know, name it, as in ${checksFor(ladderOf(false).at(-1), false)}. For a cache, write ${checksFor(undefined, true)}.`,
-    `checks: ${checksFor(undefined, isCache)}`,
-  ];
-  return [
-    ...(type === 'kv' ? ofStore : [asked(questions.promise, type && assumptions[type])]),
-    ...(durability === 'kept'
-      ? [
-          `# ${guessMark}: the nodes must survive crashes. If not, write nemesis: { faults: [partition, packet, pause] }.`,
-          allFaults,
-        ]
-      : [
-          `# ${guessMark}: ${withoutCrashes[durability]}, so they never crash. If they must survive that, write nemesis: {}.`,
-          gentleFaults,
-        ]),
-  ];
-}
+/** @param type undefined if the workload has yet to be chosen */
+export const assumedFaultLines = (type: ClientType | undefined, durability: Durability): string[] => [
+  ...(type === undefined || type === 'kv' ? [] : [`# ${questions.promise} ${promises[type]}`]),
+  ...(durability === 'kept'
+    ? faultLines(true, `if not, write ${gentleFaults}`)
+    : faultLines(false, `${withoutCrashes[durability]}. If so, write nemesis: {}`)),
+];
 
-/** Whether a text is still as `assumedPromiseLines` has written it, so that nothing is lost if it is replaced. */
-export const isAssumedPromise = (text: string): boolean =>
-  [undefined, ...(Object.keys(clientTypes) as ClientType[])].some((type) =>
-    (['kept', 'forgotten', 'untried'] as const).some((durability) =>
-      [true, false].some((isCache) => assumedPromiseLines({ type, isCache, durability }).join('\n') === text),
+/** Whether a paragraph is still as it was assumed, so that nothing is lost if it is replaced. */
+export const isAssumed = (text: string): boolean =>
+  text === assumedChecksLines.join('\n') ||
+  (Object.keys(clientTypes) as ClientType[]).some((type) =>
+    (['kept', 'forgotten', 'untried'] as const).some(
+      (durability) => assumedFaultLines(type, durability).join('\n') === text,
     ),
   );

@@ -1,9 +1,10 @@
 /** Has one client follow a scenario's workload without faults, and watches whether other nodes hear of its writes. */
 import type { Host } from '../../../protocols/host.ts';
-import type { Operation } from '../../check/index.ts';
+import { answerOf, type Operation } from '../../check/index.ts';
 import { formatAction } from '../../check/wording.ts';
 import type { Driver } from '../../engine/run/driver.ts';
 import { Clients } from '../../engine/run/drivers/clients.ts';
+import { attemptText } from '../../engine/run/drivers/first-write.ts';
 import { hasArgument, isGranted } from '../../engine/scenario/slow-start.ts';
 import { neverSettles } from '../../engine/world/machines/incarnation.ts';
 import { hashOf, joined } from '../../engine/world/sockets/bytes.ts';
@@ -11,7 +12,7 @@ import { IdleTraffic } from './peer-traffic.ts';
 
 /** What became of one kind of operation. */
 export interface TriedOperation {
-  /** Its last attempt, such as `put "a" 1`. */
+  /** An attempt that has succeeded, such as `put 1`, or else the last one with its error. */
   readonly title: string;
   readonly hasSucceeded: boolean;
   /**
@@ -42,6 +43,7 @@ export const workloadTrial = (tried: Map<string, TriedOperation>): Driver => ({
   isScripted: true,
   start(run) {
     tried.clear();
+    run.recorder.errors = new Map();
     const clients = new Clients(run);
     const follow = async (host: Host<never>) => {
       await new WatchedClient(clients, tried).follow(host);
@@ -113,13 +115,16 @@ class WatchedClient {
     if (operation === undefined) return false;
     const { f } = operation;
     const [earlier, title] = [this.#tried.get(f), operation.title ?? formatAction(operation)];
-    if (!isGranted(operation)) {
-      if (!earlier?.hasSucceeded) this.#tried.set(f, { title, hasSucceeded: false });
+    // A read may rightly find nothing, and a comparison or a lock may rightly answer no.
+    const isAnswered = answerOf(operation) === 'missing' || operation.output === false;
+    if (!isGranted(operation) && !isAnswered) {
+      const attempt = attemptText(operation, recorder.errors!.get(operation.call));
+      if (!earlier?.hasSucceeded) this.#tried.set(f, { title: attempt, hasSucceeded: false });
       // The nodes may still be electing a leader.
       if (![...this.#tried.values()].some(({ hasSucceeded }) => hasSucceeded)) await host.clock.sleep(1_000);
       return earlier === undefined;
     }
-    if (world.serverMachines.length === 1 || !(workload.isWrite ?? seemsToWrite)(operation)) {
+    if (isAnswered || world.serverMachines.length === 1 || !(workload.isWrite ?? seemsToWrite)(operation)) {
       if (!earlier?.hasSucceeded) this.#tried.set(f, { title, hasSucceeded: true });
       return !earlier?.hasSucceeded;
     }

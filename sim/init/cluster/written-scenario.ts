@@ -1,5 +1,5 @@
 /** Reads how far a scenario that already exists answers the questions of `skerry init`. */
-import { parseDocument } from 'yaml';
+import { parse } from 'yaml';
 import { isMap } from '../../check/plain.ts';
 import type { WorkloadSettings } from './cluster-job.ts';
 import { isNodePackage, languageOf } from './languages.ts';
@@ -12,13 +12,13 @@ export type WrittenWorkload =
   | { readonly is: 'blank'; readonly settings: WorkloadSettings }
   | { readonly is: 'client'; readonly settings: { readonly type: ClientType; readonly run: unknown } };
 
-/** Undefined if the scenario is not that of a cluster of programs. */
+/**
+ * Undefined if the scenario is not that of a cluster of programs.
+ * @param text valid YAML
+ */
 export function workloadOfCluster(text: string): WrittenWorkload | undefined {
-  const document = parseDocument(text);
+  const scenario: unknown = parse(text);
   const isOurs = text.includes(questions.nodes);
-  // The trial of a file with a syntax error reports that error.
-  if (document.errors.length > 0) return isOurs ? { is: 'functions' } : undefined;
-  const scenario: unknown = document.toJS();
   if (!isMap(scenario) || !isMap(scenario.machines) || 'extends' in scenario) return undefined;
   const workload = isMap(scenario.workload) ? scenario.workload : {};
   if (Object.hasOwn(clientTypes, String(workload.type)))

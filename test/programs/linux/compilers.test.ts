@@ -5,8 +5,8 @@ import { compileLeadingSteps } from '../../../sim/programs/linux/command/compile
 import { inProject } from '../../init/projects.ts';
 
 const withCompiler = (script: string, check: (compile: (command: string) => string) => void) =>
-  inProject({ 'bin/cc': `#!/bin/sh\n${script}`, 'main.c': '', 'include/store.h': '' }, () => {
-    chmodSync('bin/cc', 0o755);
+  inProject({ '../cc': `#!/bin/sh\n${script}`, 'main.c': '', '../include/store.h': '' }, () => {
+    chmodSync('../cc', 0o755);
     check((command) => compileLeadingSteps(command, process.cwd()));
   });
 
@@ -14,25 +14,31 @@ describe.skipIf(process.platform === 'win32')('leading steps that compile (needs
   test('they are taken out, and only run again once a source has changed or their output is gone', () =>
     withCompiler('printf x >> count; : > server', (compile) => {
       const countAfterLoad = () => {
-        expect(compile("bin/cc main.c -o server && ./server 'a b'")).toBe("./server 'a b'");
+        expect(compile("../cc -I../include main.c -o server && ./server 'a b'")).toBe("./server 'a b'");
         return readFileSync('count', 'utf8').length;
       };
       expect([countAfterLoad(), countAfterLoad()]).toEqual([1, 1]);
-      writeFileSync('include/store.h', 'int size;');
+      writeFileSync('../include/store.h', 'int size;');
       expect(countAfterLoad()).toBe(2);
       rmSync('server');
       expect(countAfterLoad()).toBe(3);
     }));
 
-  test.each(['./server && bin/cc main.c && ./a.out', 'bin/cc main.c', 'bin/cc main.c || ./server'])(
-    '%s stays as it is',
-    (command) => withCompiler('exit 1', (compile) => expect(compile(command)).toBe(command)),
+  test.each([
+    './server && ../cc main.c && ./a.out',
+    '../cc main.c',
+    '../cc main.c || ./server',
+    '../cc $(ls) && ./a.out',
+    '../cc main.c > log && ./a.out',
+    'bin/cc main.c && ./a.out',
+  ])('%s stays as it is', (command) =>
+    withCompiler('exit 1', (compile) => expect(compile(command)).toBe(command)),
   );
 
   test("a failure shows the compiler's first error", () =>
     withCompiler('printf "a warning\\nmain.c:1: error: no main\\n" >&2; exit 1', (compile) => {
-      expect(() => compile('bin/cc main.c && ./a.out')).toThrow(
-        'bin/cc main.c has failed:\nmain.c:1: error: no main',
+      expect(() => compile('../cc main.c && ./a.out')).toThrow(
+        '../cc main.c has failed:\nmain.c:1: error: no main',
       );
       expect(() => compile('gcc-1 main.c && ./a.out')).toThrow('there is no gcc-1 in PATH');
     }));

@@ -89,7 +89,7 @@ function failureOf(
 }
 
 /** @param error what the operation has ended with. Its `exchange` is the request and the response as they were sent. */
-function attemptText({ f, key, value, answer, output, returnUs }: Operation, error: unknown): string {
+export function attemptText({ f, key, value, answer, output, returnUs }: Operation, error: unknown): string {
   const { exchange, output: said, message } = (error ?? {}) as Readonly<Record<string, string | undefined>>;
   const call = [f, ...[key, value].flatMap((part) => (part === undefined ? [] : show(part)))].join(' ');
   const result =

@@ -252,7 +252,6 @@ function writeLink({
   };
 }
 
-/** @param implied the workload's default options for this check, which apply if it is written without any */
 type CheckCatalogue = Pick<Catalogue, 'builtInProtocols' | 'checks' | 'protocols' | 'workloads'>;
 
 /** The checks that another one only tries are left out, since reading the file adds them again. */
@@ -278,6 +277,7 @@ export function checksText(scenario: Scenario, catalogue: CheckCatalogue): strin
   return `[${entries.join(', ')}]`;
 }
 
+/** @param implied the workload's default options for this check, which apply if it is written without any */
 function writeCheck(
   { name, options, keepsDefault }: CheckSpec,
   check: Check | undefined,

@@ -163,6 +163,13 @@ struct Response {
     Json json() const { return Json::parse(body); }
 };
 
+// A response that has no number where HTTP requires one is not a mistake of the client.
+inline std::size_t number_in(const std::string& text, int base = 10) try {
+    return std::stoul(text, nullptr, base);
+} catch (const std::logic_error&) {
+    throw std::runtime_error("the response is not HTTP: " + text);
+}
+
 // Sends one request on a connection of its own, and follows no redirects.
 inline Response send_http(const std::string& address, const std::string& method, const std::string& path, const std::string& body, std::stop_token stop = {}) {
     Connection connection(address, stop);
@@ -171,16 +178,16 @@ inline Response send_http(const std::string& address, const std::string& method,
                      (body.empty() ? "" : "Content-Type: " + type + "\r\n") +
                      "Content-Length: " + std::to_string(body.size()) + "\r\n\r\n" + body);
     std::string line = connection.read_line();
-    Response response{std::stoi(line.substr(line.find(' ') + 1)), ""};
+    Response response{static_cast<int>(number_in(line.substr(line.find(' ') + 1))), ""};
     std::optional<std::size_t> length;
     if (response.status == 204) length = 0;
     bool is_chunked = false;
     while (!(line = connection.read_line()).empty()) {
-        if (strncasecmp(line.c_str(), "content-length:", 15) == 0) length = std::stoul(line.substr(15));
+        if (strncasecmp(line.c_str(), "content-length:", 15) == 0) length = number_in(line.substr(15));
         is_chunked |= strncasecmp(line.c_str(), "transfer-encoding:", 18) == 0 && line.ends_with("chunked");
     }
     if (!is_chunked) response.body = connection.read(length);
-    for (; is_chunked && (length = std::stoul(connection.read_line(), nullptr, 16)) > 0u; connection.read_line())
+    for (; is_chunked && (length = number_in(connection.read_line(), 16)) > 0u; connection.read_line())
         response.body += connection.read(length);
     return response;
 }

@@ -1,15 +1,15 @@
 /** Runs the compilers with which a command begins on the real machine, as in `javac Server.java && java Server`. */
 import { spawnSync } from 'node:child_process';
-import { existsSync, statSync, writeFileSync } from 'node:fs';
-import { basename, join, resolve } from 'node:path';
+import { statSync, writeFileSync } from 'node:fs';
+import { join, resolve } from 'node:path';
 import { cacheFolder, digest, writeAtomically } from '../../../platform/user-cache.ts';
-import { filesNamed, foldersBelow, isFile, jsonIn } from '../../commands/files.ts';
+import { filesNamed, foldersBelow, isFile, isFolder, jsonIn } from '../../commands/files.ts';
 import { CommandError } from '../../commands/shell.ts';
-import { commandsIn, joinLine, splitLine } from '../../process/children/shell.ts';
-import { findCommand } from './search.ts';
+import { commandsIn, joinLine, type SimpleCommand, splitLine } from '../../process/children/shell.ts';
+import { findCommand, isInside } from './search.ts';
 
 export const compiler = /^(\S*\/)?(javac|(cc|gcc|clang|c\+\+|g\+\+|clang\+\+)(-\d+)?)$/;
-const sourceFile = /\.(java|jar|[ch](c|h|pp|xx)?|a|so)$/;
+const sourceFile = /\.(java|class|jar|[ch](c|h|pp|xx)?|inc|[it]pp|a|so)$/;
 /** The packages of Java make deep folders. */
 const folderDepthMax = 12;
 const errorLinesMax = 12;
@@ -21,35 +21,34 @@ const errorLinesMax = 12;
  */
 export function compileLeadingSteps(command: string, folder: string): string {
   const steps = splitLine(command);
-  const count = steps.findIndex(
-    ({ words: [name = ''] }, at) => !compiler.test(name) || steps[at + 1]?.after !== '&&',
-  );
+  const count = steps.findIndex((step, at) => !onlyCompiles(step, folder) || steps[at + 1]?.after !== '&&');
   if (count === 0) return command;
   const build = joinLine(steps.slice(0, count));
   const record = join(cacheFolder(), `compiled-${digest(folder, build)}.json`);
-  const { inputs, outputs = [] } = jsonIn(record);
-  if (inputs !== stateOf(build, folder) || !outputs.every(existsSync)) {
+  if (jsonIn(record).state !== stateOf(build, folder)) {
     compile(build, folder);
-    const compiled = { inputs: stateOf(build, folder), outputs: classesOf(build, folder) };
-    writeAtomically(record, (path) => writeFileSync(path, JSON.stringify(compiled)));
+    writeAtomically(record, (path) => writeFileSync(path, JSON.stringify({ state: stateOf(build, folder) })));
   }
   return joinLine(steps.slice(count));
 }
 
-/** Changes with the sources of the project, and with the files that the steps name, among which is the executable that they make. */
-function stateOf(build: string, folder: string): string {
-  const named = commandsIn(build).flatMap(({ words }) => words.map((word) => resolve(folder, word)));
-  const files = [...filesNamed(sourceFile, foldersBelow(folder, folderDepthMax)), ...named].filter(isFile);
-  return digest(...files.map((file) => `${file} ${statSync(file).size} ${statSync(file).mtimeMs}`));
+/** Anything else, such as a substituted command or a script of the project, has to stay in the simulation. */
+function onlyCompiles({ words, redirections }: SimpleCommand, folder: string): boolean {
+  const [name = ''] = words;
+  const isOfProject = name.includes('/') && isInside(resolve(folder, name), folder);
+  return compiler.test(name) && !isOfProject && redirections.length === 0 && !/\$\(|`/.test(words.join(' '));
 }
 
-/** The class files that steps of javac may have made. */
-function classesOf(build: string, folder: string): string[] {
-  return commandsIn(build)
-    .filter(({ words: [name = ''] }) => basename(name) === 'javac')
-    .map(({ words }) => resolve(folder, words.includes('-d') ? words[words.indexOf('-d') + 1]! : '.'))
-    .filter(existsSync)
-    .flatMap((target) => filesNamed(/\.class$/, foldersBelow(target, folderDepthMax)));
+/** Changes with the sources of the project, and with the files and folders that the steps name, among which is what they make. */
+function stateOf(build: string, folder: string): string {
+  const named = commandsIn(build)
+    .flatMap(({ words }) => [...words, 'a.out'])
+    .flatMap((word) => word.replace(/^-[IL]/, '').split(':'))
+    .map((path) => resolve(folder, path.replace(/[^/]*\*.*/, '')));
+  const folders = [...new Set([folder, ...named.filter(isFolder)])];
+  const sources = folders.flatMap((each) => filesNamed(sourceFile, foldersBelow(each, folderDepthMax)));
+  const files = [...sources, ...named].filter(isFile);
+  return digest(...files.map((file) => `${file} ${statSync(file).size} ${statSync(file).mtimeMs}`));
 }
 
 function compile(build: string, folder: string): void {
