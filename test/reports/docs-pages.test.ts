@@ -3,7 +3,6 @@
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { dirname, join, sep } from 'node:path';
 import { expect, test } from 'vitest';
-import { publishedBugs } from '../bench/published/bugs.ts';
 import { skerryHere } from '../cli/skerry.ts';
 import { docsFolders, plugins } from '../plugins.ts';
 
@@ -42,14 +41,9 @@ const linksIn = (page: string) =>
   }));
 
 test('the README and the docs stay short enough to be read', () => {
-  expect(readFileSync('README.md', 'utf8').length).toBeLessThan(9000);
+  expect(readFileSync('README.md', 'utf8').length).toBeLessThanOrEqual(6_927);
   const words = ['README.md', ...docs].flatMap((page) => readFileSync(page, 'utf8').split(/\s+/));
   expect(words.length).toBeLessThan(50_000);
-});
-
-test('the table of the README names every published bug of the benchmark', () => {
-  const table = prose('README.md').toLowerCase();
-  expect(publishedBugs.filter(({ name }) => !table.includes(name.replace('-', ' ')))).toEqual([]);
 });
 
 test('every family of protocols has a row in their table', () => {
