@@ -1,12 +1,13 @@
 /** The table of the guarantees that have held and of those that were broken, for a scenario that does not say which ones its system gives. */
 
-import type { TriedGuarantee } from '../../sim/engine/search/guarantees.ts';
 import { counted, grouped } from '../numbers.ts';
 import type { Result } from '../result.ts';
 import { indented, type Style } from '../style.ts';
 import { triedText } from '../words/pass.ts';
 import { reasonText } from '../words/reasons.ts';
 import { thinPassLines } from '../words/treatment.ts';
+
+type TriedGuarantee = NonNullable<Result['sweep']['guarantees']>[number];
 
 export function guaranteeLines(result: Result, style: Style): string[] {
   const { guarantees = [], file } = result.sweep;

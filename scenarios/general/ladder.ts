@@ -1,7 +1,6 @@
 /** The guarantees that a key-value store may give, from the weakest to the strongest, and the check that tries all of them. */
 import { duration } from '../../protocols/options.ts';
 import type { Check } from '../../sim/engine/index.ts';
-import { formatDuration } from '../../sim/engine/scenario/notation/units.ts';
 import { fitsStores } from './consistency.ts';
 import { missesOption } from './misses.ts';
 
@@ -34,7 +33,7 @@ export const ladderOf = (isCache: boolean): readonly Rung[] =>
   ladder.filter(({ check }) => !isCache || check !== 'writes-kept');
 
 const optionsOf = ({ isEventual }: Pick<Rung, 'isEventual'>, isCache: boolean, settleMs: number) => ({
-  ...(isEventual && { settle: formatDuration(1000 * settleMs) }),
+  ...(isEventual && { settle: `${settleMs / 1000}s` }),
   ...(isCache && { misses: true }),
 });
 

@@ -430,9 +430,7 @@ test('a project that init does not recognise gets blanks and no toy protocol, wh
     code: 64,
     error: expect.stringContaining('skerry.yaml:'),
   });
-  expect((await project('outer', { 'inner/store.erl': '' }).skerry('init', 'inner')).out).toContain(
-    'inner/skerry.yaml',
-  );
+  expect((await project('outer', { 'inner/store.erl': '' }).skerry('init', 'inner')).code).toBe(64);
   expect((await project('empty', {}).skerry('init')).out).toContain('my-protocol.ts');
 });
 

@@ -174,7 +174,7 @@ export class ClusterSetup {
 
   /** Ends with a scenario that can be run. */
   recommend(): ExitCode {
-    const hasGuesses = this.files.draft.text.includes(text.guessMark);
+    const { hasGuesses } = this.files;
     this.#end(hasGuesses ? `Check the answers that are marked ${text.guessMark}, then: ` : 'Next: ', 'run');
     return exitCodes.ok;
   }

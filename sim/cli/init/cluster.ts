@@ -30,10 +30,10 @@ import { searching, UnattendedInit } from './unattended.ts';
  * - `signs`: its README or its code may also suggest one.
  * - `nothing`: no other kind of project is left.
  */
-export type Evidence = 'nodes' | 'signs' | 'nothing';
+export type ClusterSigns = 'nodes' | 'signs' | 'nothing';
 
 export interface ClusterInitOptions {
-  readonly needs: Evidence;
+  readonly needs: ClusterSigns;
   /** After this has aborted, the nodes are written, and the workload is left to the user. */
   readonly deadline?: AbortSignal | undefined;
   /** Default: those of the terminal, if there is one. */

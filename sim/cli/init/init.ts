@@ -24,7 +24,7 @@ import type { Command, CommandContext, ParsedArgs } from '../command.ts';
 import { type ExitCode, exitCodes } from '../exit.ts';
 import { commandPlugins, type InitRequest } from '../plugins.ts';
 import type { Terminal } from '../terminal/terminal.ts';
-import type { Evidence } from './cluster.ts';
+import type { ClusterSigns } from './cluster.ts';
 import type { ClusterPlace } from './cluster-setup.ts';
 
 const nameDefault = 'my-protocol';
@@ -70,7 +70,7 @@ async function initCommand(given: ParsedArgs, context: CommandContext): Promise<
   if (path === undefined && isEmptyProject()) return initProtocol(nameDefault, terminal);
   const budgetMs = milliseconds('budget', given.text('budget'));
   const deadline = budgetMs === undefined ? undefined : AbortSignal.timeout(Math.ceil(budgetMs));
-  const asCluster = async (place: ClusterPlace, needs: Evidence) =>
+  const asCluster = async (place: ClusterPlace, needs: ClusterSigns) =>
     (await import('./cluster.ts')).initCluster(place, context, { needs, deadline });
   const byPlugin = async (request: InitRequest) => {
     let code: ExitCode | undefined;
@@ -89,20 +89,23 @@ async function initCommand(given: ParsedArgs, context: CommandContext): Promise<
       'To write another scenario, name it: skerry init other.yaml',
     );
   };
-  const setUpIn = (folder: string, file: string): Promise<ExitCode> => {
+  if (path === undefined ? existsSync(defaultScenario) : /\.ya?ml$/.test(path) && !isComposeFile(path)) {
+    const [folder, file] = [dirname(path ?? '.'), basename(path ?? defaultScenario)];
     if (!existsSync(folder)) throw new UsageError(`the folder ${folder} does not exist`);
     if (folder !== '.') process.chdir(folder);
     return setUp({ folder, file }, { of: 'scenario', folder, file, budgetMs });
-  };
-  if (path !== undefined && isFolder(path)) return setUpIn(path, defaultScenario);
-  if (path === undefined ? existsSync(defaultScenario) : /\.ya?ml$/.test(path) && !isComposeFile(path))
-    return setUpIn(dirname(path ?? '.'), basename(path ?? defaultScenario));
+  }
   const place = { folder: '.', file: defaultScenario, named: path };
   if (path !== undefined && isStartCommand(path))
     return setUp(place, { of: 'command', command: path, budgetMs });
   if (path !== undefined && (listsNodes(path) || isLinuxCommand(path))) return setUp(place);
   if (path === undefined || isFile(path)) return setUp(place, { of: 'project', path, budgetMs });
   if (/\.[cm]?[jt]s$/.test(path)) throw new UsageError(`${path} could not be read: it does not exist`);
+  if (isFolder(path))
+    throw new UsageError(
+      `${path} is a folder`,
+      `For the project in it, run: cd ${shellWord(path)} && skerry init`,
+    );
   return initProtocol(path, terminal);
 }
 

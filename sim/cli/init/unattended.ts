@@ -130,12 +130,12 @@ export class UnattendedInit {
     const { run, ...settings } = workload.settings;
     if (run === text.blankMark) return this.#withClient(settings, subject, durability, undefined);
     const { files } = this.#setup;
-    const own = files.clientOf(settings.type, subject);
-    if (run !== own.run || !files.isUntouched(subject)) return this.#tryWorkload();
+    const client = files.clientOf(settings.type, subject);
+    if (run !== client.run || !files.isUntouched(subject)) return this.#tryWorkload();
     // The user may have changed the type, so the blanks are written again.
     files.writeClient(settings.type, subject);
     this.#setup.files.assumePromises(settings.type, durability);
-    return this.#setup.askForCalls(own);
+    return this.#setup.askForCalls(client);
   }
 
   /** @param source where the guess about the nodes comes from; absent if the user has written them */

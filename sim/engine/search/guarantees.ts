@@ -3,23 +3,8 @@
 import type { Outcome } from '../run/outcome.ts';
 import { checksText } from '../scenario/notation/write.ts';
 import type { CheckSpec } from '../scenario/scenario.ts';
-import type { RunReason } from '../verdict/reason.ts';
 import type { Searchable } from './method.ts';
-
-/** What the runs have shown about a check that was judged without being binding. */
-export interface TriedGuarantee {
-  readonly check: string;
-  /** The value of `checks` that demands it, in YAML. */
-  readonly binding: string;
-  /** The numbers of runs with each result. Runs in which it had nothing to judge are in none of them. */
-  readonly held: number;
-  readonly broken: number;
-  readonly undecided: number;
-  /** The shortest run that has broken it, and the value of `checks` with which that run fails. */
-  readonly counterexample?: { readonly seed: string; readonly checks: string };
-  /** Why the first of the undecided runs is so. */
-  readonly reason?: RunReason;
-}
+import type { TriedGuarantee } from './sweep-result.ts';
 
 /** In the order of the scenario's checks. Empty if all of them are binding. */
 export function triedGuarantees(

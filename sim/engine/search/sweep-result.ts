@@ -11,7 +11,6 @@ import type { UndeliveredMessage } from '../world/machines/undelivered.ts';
 import type { FaultKind } from '../world/spec.ts';
 import type { CheckTotals } from './check-totals.ts';
 import type { Coverage } from './coverage.ts';
-import type { TriedGuarantee } from './guarantees.ts';
 
 /** How far an exhaustive exploration got. */
 export interface Explored {
@@ -64,6 +63,21 @@ export interface Sweep {
    * and numbers that servers exposed at the end of a run (`exposed.…`).
    */
   readonly metrics: Readonly<Record<string, Percentiles>>;
+}
+
+/** What the runs have shown about a check that was judged without being binding. */
+export interface TriedGuarantee {
+  readonly check: string;
+  /** The value of `checks` that demands it, in YAML. */
+  readonly binding: string;
+  /** The numbers of runs with each result. Runs in which it had nothing to judge are in none of them. */
+  readonly held: number;
+  readonly broken: number;
+  readonly undecided: number;
+  /** The shortest run that has broken it, and the value of `checks` with which that run fails. */
+  readonly counterexample?: { readonly seed: string; readonly checks: string };
+  /** Why the first of the undecided runs is so. */
+  readonly reason?: RunReason;
 }
 
 /** An optional check that no run had the facts for. */

@@ -63,7 +63,8 @@ interface Unloaded {
 
 /** Loads machines with a workload that only serves to give them a client, and to set them up. */
 export function loadNodes(machines: MachineEntries, file: string, setup?: unknown): Promise<Loading> {
-  const workload = { model: 'kv', clients: 1, requests: { get: 'GET http://localhost/{key}' } };
+  // The request is never sent. It names no fixed address, because the set-up would wait for a program to listen there.
+  const workload = { model: 'kv', clients: 1, requests: { get: 'GET http://{client}/{key}' } };
   return loadScenario(file, {
     draft: readValue({ machines, workload: setup === undefined ? workload : { ...workload, setup } }, file),
   });

@@ -33,9 +33,9 @@ const writesWatchedMax = 3;
 /** The client stops after this many operations in a row that have shown nothing new. */
 const repeatsMax = 25;
 
-/** A workload that does not say which of its operations write has requests of HTTP, or calls with arguments. */
+/** What is taken for a write if the workload does not say. A whole request of HTTP counts as an argument. */
 const seemsToWrite = (operation: Operation): boolean =>
-  operation.title === undefined ? hasArgument(operation) : !operation.title.startsWith('GET ');
+  hasArgument(operation) && operation.request?.method !== 'GET';
 
 /** @param tried gets an entry for the name of each operation */
 export const workloadTrial = (tried: Map<string, TriedOperation>): Driver => ({
