@@ -66,7 +66,6 @@ export function reference({ schema, faults }: ReferenceOf): string {
     '',
     'The guides describe the keys of [requests](../guides/requests.md), [routes of mocks](../guides/machines.md#mock-outside-apis) and',
     '[invariants](../guides/machines.md#state-invariants-about-the-data). For the options of a protocol, a workload or a check, run `skerry list NAME`.',
-    'For example, `skerry list kv` explains `workload.writes`, whose values `retire` and `chain` keep later writes from hiding a lost one.',
     '',
     'A scenario gets the default nemesis unless it has `faults`, a script, or `machines` whose functions no client calls.',
     'With a nemesis, each seed [draws the settings that you leave out](../guides/scenarios.md#leave-the-rest-to-the-seeds). The defaults below apply to the rest.',
@@ -180,18 +179,17 @@ function formatType(schema: Schema, s: '' | 's' = ''): string {
   if (prefixItems !== undefined) return `list of ${prefixItems.length} names`;
   if (items !== undefined) return `list${s} of ${formatType(items, 's')}`;
   if (properties !== undefined) return `map${s}`;
-  if (typeof additionalProperties === 'object')
-    return `map${s} from names to ${formatType(additionalProperties, 's')}`;
+  if (typeof additionalProperties === 'object') return `map${s} of ${formatType(additionalProperties, 's')}`;
   if (Array.isArray(type)) return oneOfThese(type.map((single: string) => formatType({ type: single }, s)));
   switch (type) {
     case 'string':
       return 'text';
     case 'integer':
-      return `whole number${s}${range(schema)}`;
+      return `integer${s}${range(schema)}`;
     case 'number':
       return `number${s}`;
     case 'boolean':
-      return '`true` or `false`';
+      return `boolean${s}`;
     default:
       return String(type ?? 'any value');
   }

@@ -43,8 +43,10 @@ const linksIn = (page: string) =>
 
 test('the README and the docs stay short enough to be read', () => {
   expect(readFileSync('README.md', 'utf8').length).toBeLessThan(9000);
-  const words = ['README.md', ...docs].flatMap((page) => readFileSync(page, 'utf8').split(/\s+/));
-  expect(words.length).toBeLessThan(50_000);
+  const wordsIn = (pages: string[]) =>
+    ['README.md', ...pages].flatMap((page) => readFileSync(page, 'utf8').split(/\s+/)).length;
+  expect(wordsIn(docs)).toBeLessThan(50_000);
+  expect(wordsIn(filesIn(['docs'], /\.md$/)), 'without the plug-ins').toBeLessThanOrEqual(42_000);
 });
 
 test('the table of the README names every published bug of the benchmark', () => {

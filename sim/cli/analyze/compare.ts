@@ -42,7 +42,7 @@ export const compare: Command = {
   details: `Each line is a sweep with one kind of fault, with "none", or with "all". Columns:
   safe  \tnothing happened that must never happen
   live  \teverything that has to happen did so in time
-  served  \toperations that succeeded within a second, during the fault
+  served  \tthe share of the fault's time in which operations succeeded within a second
   messages  \tmessages for each successful operation
   syncs  \tdisk syncs for each successful operation
   p50, p99  \tlatencies of successful operations

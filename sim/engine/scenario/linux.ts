@@ -13,7 +13,7 @@ export const linux = map({
   acceptQueueLimit: choice('A full backlog ignores new connections.'),
   vanishingNames: choice('Servers cannot resolve machines that are down.'),
 } satisfies Record<LinuxChoice, z.ZodType>).describe(
-  'Seeds choose what you leave out, except with a script.',
+  'Behaviour that differs between Linux machines. Seeds choose what you leave out, except with a script.',
 );
 
 export const linuxPathOf = (name: LinuxChoice): string => `linux.${name}`;

@@ -26,7 +26,7 @@ export interface ComparisonRow {
   readonly unsafe: Readonly<Record<string, number>>;
   /** By check, the number of seeds in which something did not happen in time. */
   readonly late: Readonly<Record<string, number>>;
-  /** The share of operations that succeeded within a second, while a fault was in force; null if there were none. */
+  /** The share of the time in which operations succeeded within a second, while a fault was in force; null if there were none. */
   readonly served: number | null;
   /** Messages for each successful operation. */
   readonly messages: number | null;

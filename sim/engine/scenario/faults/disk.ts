@@ -96,7 +96,7 @@ export const disk = notation({
     'failed-sync': z
       .literal(true)
       .optional()
-      .describe('A program’s syncs fail until it exits, or the fault’s end restarts it.'),
+      .describe('A program’s syncs fail until it exits, or until it is restarted at the end of the fault.'),
     full: z.literal(true).optional().describe('Operations that would make a file longer fail.'),
     corrupt: corrupt.optional(),
     misdirect: positiveOdds.optional().describe('Probability that a write goes to the wrong place.'),

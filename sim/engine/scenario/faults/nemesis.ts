@@ -109,7 +109,7 @@ export const nemesis = map({
   faults: faultList
     .prefault([...kindsDefault])
     .describe(
-      'The kinds of faults to choose from. The default respects `assumes`. It and `disk` add `failed-sync` for programs.',
+      'The kinds of faults to choose from. The default respects `assumes`. With the default, or with `disk`, the syncs of programs also fail.',
     ),
   every: distribution
     .prefault({ dist: 'exponential', mean: '2s' })
@@ -138,8 +138,8 @@ export const nemesis = map({
       .prefault('recoverable')
       .describe(
         'How much damage faults may do to synced data. `none` allows no damage. `recoverable` allows only damage that a ' +
-          'reader can detect, on a minority of the servers. `any` sets no limit and skips `eventually` checks, because no ' +
-          'protocol could be expected to recover.',
+          'reader can detect, on a minority of the servers. `any` sets no limit, and exempts a run with a disk fault from `progress`, ' +
+          'because no protocol could be expected to recover.',
       ),
   })
     .prefault({})

@@ -1,4 +1,4 @@
-/** The entries of `machines` that run an ordinary Node program. */
+/** The entries of `machines` that run an ordinary program. */
 import { z } from 'zod';
 import { whenValid } from '../notation/issues.ts';
 import { formatDuration } from '../notation/units.ts';

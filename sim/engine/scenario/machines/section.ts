@@ -75,7 +75,7 @@ export const machinesSection = (kinds: Kinds) =>
       }),
     )
     .describe(
-      'Ordinary Node programs, protocols, databases, load balancers and mocks of external APIs. Each runs on machines ' +
+      'Programs, protocols, databases, load balancers and mocks of external APIs. Each runs on machines ' +
         'that the others reach by name: `{ api: ./api.ts, db: { service: postgres }, locks: { protocol: locks/raft } }`.',
     );
 

@@ -18,7 +18,7 @@ export interface ProtocolSpec {
   readonly options: Readonly<Record<string, number | boolean | string>>;
 }
 
-/** Machines that run an ordinary Node program. Its texts may have placeholders, which `copiesOf` fills in. */
+/** Machines that run an ordinary program. Its texts may have placeholders, which `copiesOf` fills in. */
 export interface ProgramSpec {
   readonly kind: 'program';
   /** The path of its program, or a command, as the file writes it. */

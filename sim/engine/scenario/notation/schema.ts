@@ -126,7 +126,10 @@ const disk = map({
     ),
   afterFailedSync: nameOf('remedy', ['reboot', 'restart'])
     .optional()
-    .describe('Default: `reboot`, after which a program reads only what is durable.'),
+    .describe(
+      'How a program starts again after a failed sync. After a `reboot`, the default, it reads only what is durable. ' +
+        'After a `restart`, it also reads the writes that the sync has dropped.',
+    ),
 })
   .transform(
     whenValid(
@@ -246,7 +249,7 @@ const check = z
   .meta({
     id: 'Check',
     description:
-      'The name of a check (see `skerry list`), or a name with options: `{ progress: { within: 5s } }`. The checks `never-decreases`, `never-decreases-while-up`, `durable`, `agrees` and `converges` take fields of the exposed state: `{ durable: [term, slots.*.promised] }`. `{ convergence: { settle: 10s } }` instead requires the reads of clients to agree in the end.',
+      'The name of a check (see `skerry list`), or a name with options: `{ progress: { within: 5s } }`. Some take fields of the exposed state: `{ durable: [term, slots.*.promised] }`.',
   });
 
 export const checkList = z.array(check);
