@@ -30,7 +30,7 @@ export function guaranteeLines(result: Result, style: Style): string[] {
       if (counterexample !== undefined)
         return [
           row,
-          `    ${command(`${replay} --seed ${counterexample.seed} --set 'checks=${counterexample.checks}'`)}`,
+          `    ${command(`${replay} --seed ${counterexample.seed} --set 'checks=${counterexample.checks}' --no-shrink`)}`,
         ];
       return reason === undefined
         ? [row]

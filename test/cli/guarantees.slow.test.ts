@@ -37,7 +37,7 @@ test('a broken guarantee fails no run, but its command shows a counterexample, a
   const [, line, seed, checks] = /linearizable +broken in .* checks: (.*)\n.* --seed (\S+) --set '(.*)'/.exec(
     out,
   )!;
-  const replayed = await skerry('replay', file, '--seed', seed!, '--set', checks!);
+  const replayed = await skerry('replay', file, '--seed', seed!, '--set', checks!, '--no-shrink');
   expect([replayed.code, replayed.out]).toEqual([
     1,
     expect.stringContaining('failed the check linearizable'),

@@ -36,7 +36,10 @@ test('the cluster of the guide gets its requests, has no promise, fails lineariz
   expect(read().match(/UNCONFIRMED/g)).toHaveLength(4);
   expect(parse(read()).checks).toEqual(['unknown-guarantee', 'progress']);
   write('skerry.yaml', read().replace(/^checks:.*/m, ''));
-  expect((await run('--bail', '--no-shrink')).out).toContain('failed the check linearizable');
+  expect(await run('--bail', '--no-shrink')).toMatchObject({
+    out: expect.stringContaining('failed the check linearizable'),
+    error: expect.stringContaining('rests on guesses'),
+  });
   write('skerry.yaml', `checks: [convergence: { settle: 10s }, progress]\n${read()}`);
   const passed = await run('--seeds', '2', '--reporter', 'verbose');
   expect(passed.out).toMatch(

@@ -15,7 +15,6 @@ import {
   type ClientType,
   clientTypes,
   type Durability,
-  guessMark,
   isAssumed,
   questions,
   withoutMachineBlank,
@@ -55,11 +54,6 @@ export class ClusterFiles {
   get lacksMachines(): boolean {
     const entries = Object.values(this.machines);
     return entries.length === 0 || JSON.stringify(entries).includes(`"${blankMark}"`);
-  }
-
-  /** Whether the scenario still has an answer that is marked as a guess. */
-  get hasGuesses(): boolean {
-    return textIn(this.#file).includes(guessMark);
   }
 
   /** Whether the user has yet to give this key a value, although `skerry init` may have assumed one. */

@@ -10,6 +10,7 @@ import {
   servesClientsOverHttp,
 } from '../../init/cluster/cluster.ts';
 import type { ClusterTrial } from '../../init/cluster/cluster-job.ts';
+import { guessedLinesIn, guessMark } from '../../init/cluster/guess-mark.ts';
 import type { Library } from '../../init/cluster/library.ts';
 import type { ClusterStart } from '../../init/cluster/nodes.ts';
 import { headlineOfProject, readmeText } from '../../init/cluster/readme.ts';
@@ -174,8 +175,8 @@ export class ClusterSetup {
 
   /** Ends with a scenario that can be run. */
   recommend(): ExitCode {
-    const { hasGuesses } = this.files;
-    this.#end(hasGuesses ? `Check the answers that are marked ${text.guessMark}, then: ` : 'Next: ', 'run');
+    const hasGuesses = guessedLinesIn(this.place.file).length > 0;
+    this.#end(hasGuesses ? `Check the answers that are marked ${guessMark}, then: ` : 'Next: ', 'run');
     return exitCodes.ok;
   }
 

@@ -3,7 +3,7 @@
 import { ladderOf, type Rung } from '../../../scenarios/general/ladder.ts';
 import { isolationLevels } from '../../check/transactions/levels.ts';
 import { parseDuration } from '../../engine/scenario/notation/units.ts';
-import { areRunning, commandOf, type Tried } from '../../init/cluster/cluster.ts';
+import { areRunning, commandOf, lastingRefusals, type Tried } from '../../init/cluster/cluster.ts';
 import type { ClusterTrial, WorkloadSettings } from '../../init/cluster/cluster-job.ts';
 import { libraryOfProject, libraryOfStores, libraryOn } from '../../init/cluster/library.ts';
 import { loneProgram } from '../../init/cluster/lone-program.ts';
@@ -92,11 +92,15 @@ export class Interview {
     const { report, files } = this.#setup;
     const trial = await this.#try('start');
     report.nodes(trial);
-    if (areRunning(trial)) {
+    const accept = () => {
       files.confirmMachines();
       return this.#askForUse();
-    }
-    return this.#follow('The nodes have not started like this. What now?', [
+    };
+    if (areRunning(trial) && lastingRefusals(trial).length === 0) return accept();
+    const trouble = areRunning(trial)
+      ? 'Not all nodes have reached each other'
+      : 'The nodes have not started like this';
+    return this.#follow(`${trouble}. What now?`, [
       [
         () => this.#askForNodes(),
         this.#start ? 'Change the commands' : `Replace the machines in ${files.shown()}`,
@@ -105,6 +109,7 @@ export class Interview {
         async () => this.#setup.ask('Write under "machines" how the nodes start'),
         `Stop, so that I can edit ${files.shown()}`,
       ],
+      ...(areRunning(trial) ? [[accept, 'Go on with these nodes'] as const] : []),
     ]);
   }
 

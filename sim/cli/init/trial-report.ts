@@ -6,7 +6,8 @@ import { deathLines, outputLines, refusalLines, startUpLines } from '../../../re
 import { listed } from '../../../reports/words/faults.ts';
 import { reasonText } from '../../../reports/words/reasons.ts';
 import { unsupportedText } from '../../../reports/words/unsupported.ts';
-import { distinctBy } from '../../check/collections.ts';
+import { distinctBy, groupBy } from '../../check/collections.ts';
+import type { RefusedConnection } from '../../engine/index.ts';
 import { problemLines } from '../../engine/scenario/problem.ts';
 import { titleOf } from '../../http/requests/routes.ts';
 import {
@@ -78,13 +79,21 @@ export class TrialReport {
       ),
     );
     this.#cautions(unsupported ? [[unsupportedText(unsupported), unsupported.instead]] : explanations);
-    const lasting = refusalLines(lastingRefusals(trial)).map((line) => line.trim());
-    if (lasting.length > 0)
-      this.caution(
-        'some connections never succeed:',
-        ...lasting,
-        'A node may be missing, or have another name.',
+    const isListening = ({ to }: RefusedConnection) =>
+      programs.some(({ host, listened }) =>
+        listened.some(({ port }) => to === `${host}:${port}` || to === `localhost:${port}`),
       );
+    const refusals = groupBy(lastingRefusals(trial), isListening);
+    const explain = (isEarly: boolean, heading: string, advice: string) => {
+      const lines = refusalLines(refusals.get(isEarly) ?? []).map((line) => line.trim());
+      if (lines.length > 0) this.caution(heading, ...lines, advice);
+    };
+    explain(false, 'some connections never succeed:', 'A node may be missing, or have another name.');
+    explain(
+      true,
+      'some nodes called a peer before it listened, and did not try again:',
+      'Machines boot in any order. To let one wait, begin its command with sleep 1 &&.',
+    );
     if (trial.operations !== undefined) return;
     if (trial.gaveUpUs !== undefined)
       this.caution(
@@ -135,7 +144,7 @@ export class TrialReport {
       this.#untried(trial);
       return 'fails';
     }
-    const { operations, violations, reasons, gaveUpUs } = trial;
+    const { operations, violations, reasons, gaveUpUs, unsupported } = trial;
     const unheard = operations.filter(({ reached }) => reached !== undefined && reached.length < 2);
     for (const operation of operations) {
       const { title, hasSucceeded, reached } = operation;
@@ -153,8 +162,9 @@ export class TrialReport {
     const broken = reasons.filter((reason) => reason.type === 'client');
     this.#cautions(broken.map((reason) => [reasonText(reason), ...reason.output.map((line) => `│ ${line}`)]));
     this.#cautions(violations.map(({ message }) => [`without any fault, ${message}`]));
+    if (unsupported !== undefined) this.caution(unsupportedText(unsupported), unsupported.instead);
     const hasWorked = operations.length > 0 && operations.every(({ hasSucceeded }) => hasSucceeded);
-    if (!hasWorked || broken.length > 0) return 'fails';
+    if (!hasWorked || unsupported || broken.length + violations.length > 0) return 'fails';
     return unheard.length > 0 ? 'unheard' : 'works';
   }
 

@@ -88,7 +88,7 @@ export class UnattendedInit {
   stoppedAt(start: ClusterStart, code: ExitCode): ExitCode {
     this.#setup.writeNodes(start, `taken from ${start.source}`);
     this.#leaveUseForLater();
-    return this.#setup.ask('Check the machines', code);
+    return this.#setup.ask('The search was stopped before these machines were tried. Check them', code);
   }
 
   /** Tries the answers in an existing scenario, and fills in those that are missing. It never changes the machines. */
@@ -232,8 +232,10 @@ export class UnattendedInit {
   async #tryWorkload(): Promise<ExitCode> {
     const result = await this.#setup.tryWorkload();
     if (result === 'works') return this.#setup.recommend();
-    if (result === 'fails') return this.#setup.ask('Correct the workload or its client');
-    this.#setup.report.aside('if the nodes are not meant to pass such a write on, go on with skerry run');
+    if (result === 'fails') return this.#setup.ask('Correct what went wrong');
+    this.#setup.report.aside(
+      'if these are independent servers, keep only one. If each holds other keys, go on with skerry run',
+    );
     return this.#setup.ask(
       'Write a request that replicates or commits, or the settings or the "setup" that connect the nodes',
     );

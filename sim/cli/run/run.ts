@@ -2,6 +2,7 @@
 
 import { counted, type Result, reporters, statusOf } from '../../../reports/index.ts';
 import { runsProcesses } from '../../engine/scenario/machines/spec.ts';
+import { guessedLinesIn, guessMark } from '../../init/cluster/guess-mark.ts';
 import { UsageError, unwritable } from '../../platform/usage-error.ts';
 import { loadAcceptedFindings } from '../../sweep/load/accepted-findings.ts';
 import type { Loaded } from '../../sweep/load/load.ts';
@@ -173,6 +174,7 @@ async function runCommand(given: ParsedArgs, commandContext: CommandContext): Pr
         await sayPrinted(loaded, result.sweep.outcomes, pool, commandContext.terminal);
       output.result(result, loaded);
       const status = statusOf(result);
+      if (status === 'passed' || status === 'failed') warnOfGuesses(loaded, commandContext);
       codes.push(codeOf(status), ...codesOfErrors(result, commandContext));
       if (plan.bail && status === 'failed') break;
     }
@@ -241,4 +243,12 @@ function codesOfErrors({ sweep }: Result, { terminal }: CommandContext): ExitCod
   if (bug === undefined) return errors.map(() => exitCodes.usage);
   sayInternalError(bug.stack ?? bug.text, process.argv.slice(2), terminal);
   return [exitCodes.internal];
+}
+
+/** A verdict is only as good as the answers in its scenario. */
+function warnOfGuesses({ file }: Loaded, { terminal }: CommandContext): void {
+  const [first] = guessedLinesIn(file);
+  if (first === undefined) return;
+  const text = `${file}:${first}: this verdict rests on guesses of skerry init (check the answers that are marked ${guessMark}, and delete the marks)`;
+  terminal.say(`${terminal.sayPalette.caution('warning:')} ${text}`);
 }

@@ -1,5 +1,5 @@
 /** The client in Java, which is compiled against the class path of the nodes, so that it can use the project's own library. */
-import { resolve } from 'node:path';
+import { basename, resolve } from 'node:path';
 import { distinctBy } from '../../check/collections.ts';
 import { relativePath } from '../../platform/paths.ts';
 import { shellWord } from '../../platform/shell.ts';
@@ -110,11 +110,11 @@ function classPathIn(command: string, base = '.', depth = 1): string[] {
     if (script !== undefined && depth > 0)
       return classPathIn(textIn(resolve(folder, script)), folder, depth - 1);
     if (!words.some((word) => /(^|\/)java$/.test(word))) return [];
-    return words
-      .filter(
-        (word, at) =>
-          /^(-cp|-classpath|--class-path|-jar)$/.test(words[at - 1] ?? '') || word.endsWith('.jar'),
-      )
+    const named = words.filter(
+      (word, at) => /^(-cp|-classpath|--class-path|-jar)$/.test(words[at - 1] ?? '') || word.endsWith('.jar'),
+    );
+    // Without a class path, Java looks in the folder in which it runs.
+    return (named.length > 0 ? named : ['.'])
       .flatMap((path) => path.replace(/^CLASSPATH=/, '').split(':'))
       .filter((entry) => /^[^-$`{][^$`{]*$/.test(entry))
       .map((entry) => (entry.startsWith('/') ? entry : relativePath('.', resolve(folder, entry)) || '.'));
@@ -132,7 +132,11 @@ const quickStart = '-XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:-UsePerfData';
 
 export const javaClient: ClientWriter = (request) => {
   const [syntax, folder] = [syntaxFor(request), `${request.scenario}-client`];
-  const ofNodes = distinctBy(request.commands.flatMap((command) => classPathIn(command)));
+  // Nodes often have a folder each, with a copy of the same jar.
+  const ofNodes = distinctBy(
+    request.commands.flatMap((command) => classPathIn(command)),
+    (entry) => (entry.endsWith('.jar') ? basename(entry) : entry),
+  );
   const classPath = ofNodes.length > 0 ? ofNodes : usualClassPath();
   const classes = `${folder}/classes`;
   const option = (entries: readonly string[]) =>

@@ -3,6 +3,9 @@ import { distinctBy } from '../../check/collections.ts';
 import type { ClusterTrial } from './cluster-job.ts';
 import { blankMark } from './scenario-text.ts';
 
+/** Linux chooses ports from here on for a program that names none. They differ from run to run, so clients cannot know them. */
+const ephemeralPortMin = 32_768;
+
 /** Where a client reaches a server. */
 export interface ServerAddress {
   readonly server: string;
@@ -34,7 +37,8 @@ export function addressesIn({
         return peerPorts.includes(`${node.host}:${match?.port}`);
       });
       // The node's own port decides a tie.
-      return { ...candidate, use: 2 * used.length + Number(used.some((node) => node.host === host)) };
+      const use = 2 * used.length + Number(used.some((node) => node.host === host));
+      return { ...candidate, use: candidate.port >= ephemeralPortMin ? use + 2 * nodes.length + 2 : use };
     });
     const [first, ...others] = ranked.sort((left, right) => left.use - right.use);
     if (first === undefined) return [];

@@ -54,7 +54,7 @@ function clientRoutes({ routes, source, examples }: Clues): RouteName[] {
   const documented = shown.flatMap((example) =>
     routes.length > 0
       ? routesFor(example, routes)
-      : [example, { ...example, path: example.path.replace(/[^/]+$/, '{key}') }],
+      : [{ ...example, path: example.path.replace(/[^/]+$/, '{key}') }, example],
   );
   // Without a router, any path in the code may be a route, or the beginning of one.
   const guessed = pathsIn(source)
@@ -72,6 +72,10 @@ function clientRoutes({ routes, source, examples }: Clues): RouteName[] {
     });
   return distinctBy(all);
 }
+
+/** Whether the README shows a request for this route. */
+export const isDocumented = (route: RouteName, { examples }: Pick<Clues, 'examples'>): boolean =>
+  examples.some(({ method, url }) => routesFor({ method, path: new URL(url).pathname }, [route]).length > 0);
 
 const isNamed = (path: string, name: RegExp): boolean => path.split(/[/_-]/).some((part) => name.test(part));
 

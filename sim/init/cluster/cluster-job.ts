@@ -52,7 +52,7 @@ export interface ClusterTrial extends Findings {
 }
 
 /** The result of following the workload of a scenario with one client. */
-export interface WorkloadTrial extends Pick<Outcome, 'violations' | 'reasons' | 'unhealthy'> {
+export interface WorkloadTrial extends Pick<Outcome, 'violations' | 'reasons' | 'unsupported'> {
   readonly operations: readonly TriedOperation[];
   readonly gaveUpUs?: number;
 }
@@ -93,7 +93,7 @@ async function tryWorkloadIn(file: string, { heartbeat }: JobContext): Promise<W
     limits: { ...scenario.limits, events: 2 * searchEventsMax },
   };
   const driver = workloadTrial(tried);
-  const { violations, reasons, unhealthy, virtualUs } = await runGuarded(
+  const { violations, reasons, unsupported, virtualUs } = await runGuarded(
     calm,
     '1',
     catalogue,
@@ -103,7 +103,7 @@ async function tryWorkloadIn(file: string, { heartbeat }: JobContext): Promise<W
   const isExhausted = reasons.some((reason) => reason.type === 'limit' && reason.limit === 'events');
   return {
     operations: [...tried.values()],
-    ...{ violations, reasons, ...(unhealthy && { unhealthy }) },
+    ...{ violations, reasons, ...(unsupported && { unsupported }) },
     ...(isExhausted && { gaveUpUs: virtualUs }),
   };
 }

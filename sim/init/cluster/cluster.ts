@@ -261,6 +261,8 @@ export class ClusterSearch {
   ): Promise<Tried> {
     // Only this thread can show the progress of a build, whose result the worker then finds in the cache.
     const loading = await loadNodes(machines, this.#file, setup);
+    // An interrupt makes a build fail, which says nothing about the machines.
+    this.#signal.throwIfAborted();
     if (!loading.ok) return { problems: loading.problems };
     const plan = { setup, goal, examples: this.#examples, isCommit: words.commit.test(headlineOfProject()) };
     const trial = await this.#perform<ClusterTrial>({

@@ -132,7 +132,7 @@ export async function* clusterStarts(
     starts: readonly Start[],
     more: Partial<ClusterStart> = {},
   ): ClusterStart[] => {
-    const nodes = withNames(starts);
+    const nodes = withNames(/\.md$/i.test(source) ? withoutLoners(starts) : starts);
     const isCluster = nodes.length > 1 && (isDescribed || hasReplicas(nodes)) && !nodes.some(usesDatabase);
     return isCluster ? [{ source, nodes, omitted: [], sharesComputer: true, missingFiles: [], ...more }] : [];
   };
@@ -164,8 +164,8 @@ export async function* clusterStarts(
       const isInPart = (node: Start) => keys.includes(keyOf(node));
       const omitted = nodes
         .filter((node) => !isInPart(node))
-        .map(({ run, args }) => ({
-          name: [run, ...args].join(' '),
+        .map(({ run, args, env }) => ({
+          name: [...Object.keys(env).map((variable) => `${variable}=…`), run, ...args].join(' '),
           reason: `${source} does not start it together with the others`,
         }));
       return omitted.length > 0
@@ -442,6 +442,33 @@ const codeKeyOf = ({ entry, run }: Start): string =>
 
 const hasTwin = (start: Start, all: readonly Start[]): boolean =>
   all.some((other) => other !== start && codeKeyOf(other) === codeKeyOf(start));
+
+/**
+ * A README also shows one program with different options, each to be started alone. Copies only count as nodes of one cluster if they get the
+ * same kind of setting, or if one is told about a peer.
+ */
+function withoutLoners(starts: readonly Start[]): Start[] {
+  const namesOfSettings = ({ run, args, env }: Start): string[] => [
+    ...Object.keys(env),
+    ...args.flatMap((word) => /^--?[a-z][\w.-]*/i.exec(word) ?? []),
+    ...(args[0] === undefined || args[0].startsWith('-') ? [] : ['an argument']),
+    ...(run.startsWith('cd ') ? ['a folder'] : []),
+  ];
+  const namesPeer = (start: Start) =>
+    /:\d{2}/.test(settingsOf(start)) || words.peers.test(start.args.join(' '));
+  const belongTogether = (left: Start, right: Start) =>
+    namesPeer(left) ||
+    namesPeer(right) ||
+    namesOfSettings(left).some((name) => namesOfSettings(right).includes(name));
+  const companionsOf = (start: Start) =>
+    starts.filter((other) => other !== start && other.entry === start.entry);
+  const isLoner = (start: Start) =>
+    companionsOf(start).length > 0 && !companionsOf(start).some((other) => belongTogether(start, other));
+  // If no copy belongs with another, the first one still stands for its program.
+  const stays = (start: Start, at: number) =>
+    !isLoner(start) || companionsOf(start).every((other) => isLoner(other) && starts.indexOf(other) > at);
+  return starts.filter(stays);
+}
 
 /** Whether one program is started several times, either with different numbers (ids or ports) or with arguments that mention peers. */
 function hasReplicas(nodes: readonly Start[]): boolean {

@@ -20,7 +20,7 @@ import { meets } from '../../http/responses/conditions.ts';
 import { placeOf } from '../../http/responses/replies.ts';
 import { RouteFinder } from '../../http/routes/finder.ts';
 import { connectionOf } from '../../http/workload/user.ts';
-import { type Clues, getCandidates, putCandidates, type RequestGuess } from './candidates.ts';
+import { type Clues, getCandidates, isDocumented, putCandidates, type RequestGuess } from './candidates.ts';
 import { absenceIn, leaderIn, refusalIn } from './meanings.ts';
 import { words } from './words.ts';
 
@@ -377,7 +377,10 @@ export class OperationFinder implements ProgramInspector {
     for (const [group, members] of groupBy(endpoints, (endpoint) => endpoint.group)) {
       for (const shapes of typeof goal === 'object' ? [[goal.put]] : putCandidates(clues.get(group)!)) {
         const pair = await this.#firstPair(shapes, members, clues.get(group)!);
-        if (pair !== undefined) pairs.push(pair);
+        if (pair === undefined) continue;
+        // Other routes are only tried to tell which ones are for peers, and that costs a busy cluster much of its budget.
+        if (isDocumented(pair.put, this.#plan)) return [pair];
+        pairs.push(pair);
       }
     }
     return pairs;

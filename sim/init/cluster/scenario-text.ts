@@ -11,12 +11,12 @@ import type { NodeCommand } from '../reading/scripts.ts';
 import type { RequestGuess } from './candidates.ts';
 import { entryOf } from './cluster.ts';
 import type { ClusterTrial, MachineEntries, WorkloadSettings } from './cluster-job.ts';
+import { guessMark } from './guess-mark.ts';
 import type { Operations, Success } from './operation-finder.ts';
 import { readmeText } from './readme.ts';
 import { words } from './words.ts';
 
 export const blankMark = 'TODO';
-export const guessMark = 'UNCONFIRMED';
 
 export const questions = {
   nodes: 'How do the nodes start?',
@@ -200,9 +200,6 @@ function successLines(successes: readonly Success[]): string[] {
 export const successesOfClients = ({ successes, peerRoutes }: ClusterTrial): Success[] =>
   successes.filter(({ request }) => !peerRoutes.includes(titleOf(request)));
 
-const isWriteRequest = ({ request }: Success): boolean =>
-  request.method !== 'GET' || JSON.stringify(request).includes('{value');
-
 /** The workload that sends these requests as they are, and leaves the verdict to a model that needs no operations. */
 function workloadOfModel(model: string, requests: readonly Success[]) {
   const entries = requests.map(({ origin, request }, at) => {
@@ -242,7 +239,9 @@ export const fallbackLines = (
 /** Comments that list the workloads. */
 function choiceLines(fallback: FallbackModel | undefined, successes: readonly Success[]): string[] {
   const example = { origin: 'http://node1:8080', request: { method: 'POST', path: '/commit' } };
-  const requests = successes.some(isWriteRequest) ? successes : [example];
+  // A guessed put may get a success from a commit without being one.
+  const shown = successes.filter(({ request }) => !JSON.stringify(request).includes('{key}'));
+  const requests = shown.some(({ request }) => request.method !== 'GET') ? shown : [example];
   return [
     ...Object.entries(clientTypes).map(([type, about]) => `#   ${type.padEnd(8)}  ${about}`),
     ...(fallback === undefined

@@ -28,3 +28,7 @@ test('the port through which the others have joined is still the one for clients
 test('a choice without evidence is marked as a guess', () => {
   expect(addressesOf({ a: [71, 81], b: [72] }, [])).toEqual(['a:71?', 'b:72']);
 });
+
+test('a port that Linux has chosen is not for clients, even if peers only use the other one', () => {
+  expect(addressesOf({ a: [53_782, 70], b: [70] }, ['a:70', 'b:70'])).toEqual(['a:70', 'b:70']);
+});

@@ -212,6 +212,13 @@ test.each<[string, Record<string, string>]>([
     }),
   ],
   [
+    'the options of one server in a README',
+    {
+      'README.md':
+        '# A distributed lock\n`node server.js`, `node server.js --port 7000 --max 5`, `node server.js --token a`',
+    },
+  ],
+  [
     'replicas that share a database',
     { ...scripts({ api1: 'PORT=1 node api.js', api2: 'PORT=2 node api.js' }), 'api.js': 'require("pg")' },
   ],
