@@ -1,6 +1,7 @@
 /** The default report: a few lines per scenario, and for unexpected results the explanation and the next command. */
 
 import type { Explored, Nondeterminism, Outcome } from '../../sim/engine/index.ts';
+import { isClusterOfPrograms } from '../../sim/engine/scenario/cluster.ts';
 import { isMaelstromNode, protocolsOf } from '../../sim/engine/scenario/machines/spec.ts';
 import { neverDelivered } from '../../sim/engine/search/undelivered.ts';
 import { locationText } from '../../sim/engine/source-location.ts';
@@ -445,14 +446,20 @@ function cutShort(result: Result, style: Style): string {
   const { abandoned } = sweep;
   const unjudged =
     abandoned &&
-    `; seed ${abandoned.seed} was still running after ${duration(abandoned.wallMs)}, and has not been judged. ` +
-      (protocolsOf(result.scenario.machines).some(isMaelstromNode)
-        ? 'For shorter runs, lower --rate, --time-limit or --node-count'
-        : `To see what keeps it busy, run it with --seed ${abandoned.seed} --set limits.events=20000`);
+    `; seed ${abandoned.seed} had not finished after ${duration(abandoned.wallMs)}, and has not been judged. ` +
+      adviceForLongRun(result, abandoned.seed);
   return lines(
     indented(text + (unjudged ?? ''), style, style.palette.caution),
     ...ofPlugins.map((line) => indented(line, style)),
   );
+}
+
+function adviceForLongRun({ scenario, sweep }: Result, seed: string): string {
+  if (protocolsOf(scenario.machines).some(isMaelstromNode))
+    return 'For shorter runs, lower --rate, --time-limit or --node-count';
+  return sweep.outcomes.length === 0 && isClusterOfPrograms(scenario)
+    ? 'That includes the study of the cluster. Both can take minutes if its programs are slow to start, or busy while idle, so allow more time'
+    : `To see what keeps it busy, run it with --seed ${seed} --set limits.events=20000`;
 }
 
 /** Only a seed that has done all of its work tells how many seeds there are. */

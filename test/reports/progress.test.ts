@@ -27,6 +27,15 @@ test('on a terminal it begins with a bar', () => {
   );
 });
 
+test.each([
+  [{}, 'raft/partition (2 of 5)   0 of 1,000 seeds   running for 10s   0 failures'],
+  [{ activity: 'studying the cluster' }, 'raft/partition (2 of 5)   studying the cluster   10s'],
+])('until the first seed has ended, it counts the seconds: %j', (more, line) => {
+  expect(progressLine({ ...standing, done: 0, part: 0, events: 0, failures: 0, ...more }, 200, false)).toBe(
+    line,
+  );
+});
+
 test('an expected failure is found', () => {
   expect(progressLine({ ...standing, isFailureExpected: true }, 200, false)).toContain('   1 found   ');
 });

@@ -36,13 +36,20 @@ export function progressLine(standing: Standing, columns: number, withBar: boole
   const name = count > 1 ? `${scenario} (${index} of ${count})` : scenario;
   const seeds = total === undefined ? counted(done, 'seed') : `${grouped(done)} of ${counted(total, 'seed')}`;
   // The events of a seed are only counted once it has ended.
-  const rate = events > 0 && elapsedMs > 0 ? `${compact((events * 1000) / elapsedMs)} events/s` : 'running';
+  const seconds = `${Math.floor(elapsedMs / 1000)}s`;
+  const rate =
+    events > 0 && elapsedMs > 0
+      ? `${compact((events * 1000) / elapsedMs)} events/s`
+      : `running for ${seconds}`;
   const failed = isFailureExpected ? `${grouped(failures)} found` : counted(failures, 'failure');
   const start = withBar ? [bar(part)] : [];
   const end = left === undefined ? [] : [`${duration(left)} left`];
   if (standing.activity) {
     // How many seeds there are is only known after the first.
-    const line = [name, ...(done > 0 ? [seeds, failed] : []), standing.activity].join('   ');
+    const line = [
+      name,
+      ...(done > 0 ? [seeds, failed, standing.activity] : [standing.activity, seconds]),
+    ].join('   ');
     return line.length <= columns ? line : `${line.slice(0, columns - 1)}…`;
   }
   const layouts = [

@@ -30,6 +30,8 @@ export interface Outcome extends Judgement, Measurements, Diagnostics {
   readonly fingerprint: string;
   /** The number of simulated events: arrivals, timers, file operations and so on. */
   readonly events: number;
+  /** How many system calls its executables have made. Absent if there were none. */
+  readonly systemCalls?: number;
   /** The virtual time at the end of the run, in microseconds. */
   readonly virtualUs: number;
   /** The real time that the run took, in milliseconds. */

@@ -110,15 +110,21 @@ export function* batchesOf(
   }
 
   const begun = new Set<string>();
-  const isNew = (seed: string) => !begun.has(seed);
-  for (;;) {
-    const seeds = withSingleFaults(scenario, plan, outcomes).single.filter(isNew);
-    if (seeds.length === 0) break;
-    for (const seed of seeds) begun.add(seed);
-    yield batch(seeds);
+  /** Runs the seeds that are due, and then those that their outcomes have made due. */
+  function* untilNoneIsDue(due: () => readonly string[], run: (seeds: string[]) => Iterable<SeedBatch>) {
+    for (;;) {
+      const seeds = due().filter((seed) => !begun.has(seed));
+      if (seeds.length === 0) return;
+      for (const seed of seeds) begun.add(seed);
+      yield* run(seeds);
+    }
   }
+  yield* untilNoneIsDue(
+    () => withSingleFaults(scenario, plan, outcomes).single,
+    (seeds) => [batch(seeds)],
+  );
+  yield* untilNoneIsDue(() => dueSeeds(searched, plan, outcomes), withBranches);
 
-  yield* withBranches(dueSeeds(searched, plan, outcomes).filter(isNew));
   const forEvidence = [...(plan.forEvidence ?? [])];
   const areTolerated = () =>
     outcomes.every((outcome) => outcome.verdict !== 'failed' || isTolerated(scenario, plan, outcome));

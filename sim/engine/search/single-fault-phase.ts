@@ -6,7 +6,7 @@ import { same } from '../../check/plain.ts';
 import type { Outcome } from '../run/outcome.ts';
 import { isClusterOfPrograms } from '../scenario/cluster.ts';
 import type { Scenario } from '../scenario/index.ts';
-import { gainsFromEffort, workOf } from './effort.ts';
+import { affordableSeeds, gainsFromEffort, type RunCost, totalWorkOf, workOf } from './effort.ts';
 import type { AskedSeeds } from './method.ts';
 import { isOfSingleFaults, singleFaultSeed } from './seed.ts';
 import { seedsOf } from './seeds.ts';
@@ -24,14 +24,14 @@ interface Request {
   readonly effort?: number | undefined;
 }
 
-type Played = Pick<Outcome, 'seed' | 'events' | 'isAborted' | 'isCutShort' | 'singleFaults'>;
+type Played = RunCost & Pick<Outcome, 'isCutShort' | 'singleFaults'>;
 
 export const hasSingleFaultPhase = (scenario: Scenario): boolean =>
   isClusterOfPrograms(scenario) && gainsFromEffort(scenario) && singleFaults.appliesTo(scenario);
 
 /**
  * Divides a sweep into the seeds of the phase, as far as its outcomes tell, and the others. With an effort, the phase comes on top of the
- * seeds that were asked for. Otherwise it takes the places of the last ones, but of no more than half. Seeds that are not a range get no phase.
+ * seeds that were asked for, of which a costly system gets fewer. Otherwise it takes the places of the last ones, but of no more than half. Seeds that are not a range get no phase.
  */
 export function withSingleFaults(
   scenario: Scenario,
@@ -45,7 +45,8 @@ export function withSingleFaults(
   const parts = Math.max(seedsMin, partsIn(played));
   if (effort !== undefined) {
     const length = Math.min(parts, Math.max(seedsMin, affordable(scenario, effort, played)));
-    return { single: Array.from({ length }, (_, place) => seedAt(place)), others: seeds };
+    const single = Array.from({ length }, (_, place) => seedAt(place));
+    return { single, others: affordableSeeds(scenario, effort, seeds, outcomes) };
   }
   const asked = new Set(seeds);
   const places = range
@@ -77,8 +78,7 @@ function rangeIn(seeds: readonly string[], scenario: Scenario): readonly string[
 
 /** How many seeds the work allows in all, if they take as much as those so far. At most twice as many, since that is an estimate. */
 function affordable(scenario: Scenario, effort: number, played: readonly Played[]): number {
-  const work = played.reduce((sum, outcome) => sum + workOf(scenario, outcome), 0);
-  const growth = Math.min(2, Math.max(1, (effortFactor * effort) / work));
+  const growth = Math.min(2, Math.max(1, (effortFactor * effort) / totalWorkOf(scenario, played)));
   return Math.floor(growth * played.length);
 }
 

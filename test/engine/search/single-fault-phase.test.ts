@@ -26,10 +26,15 @@ function outcomeOf(seed: string, parts: number): Outcome {
   return outcome(0, { seed, events: 9700, ...(isOfSingleFaults(seed) && { singleFaults }) });
 }
 
-function sweep(plan: SeedPlan, parts: number, scenario: Scenario = loaded.scenario): Outcome[] {
+function sweep(
+  plan: SeedPlan,
+  parts: number,
+  scenario: Scenario = loaded.scenario,
+  costOf: (seed: string) => Partial<Outcome> = () => ({}),
+): Outcome[] {
   const outcomes: Outcome[] = [];
   for (const { seeds } of batchesOf({ ...loaded, scenario }, plan, outcomes))
-    outcomes.push(...seeds.map((seed) => outcomeOf(seed, parts)));
+    outcomes.push(...seeds.map((seed) => ({ ...outcomeOf(seed, parts), ...costOf(seed) })));
   return outcomes;
 }
 
@@ -68,6 +73,17 @@ describe('with an effort', () => {
 
   test('the whole phase comes on top of the seeds that the effort buys', () => {
     expect(seedsIn(sweep(plan, 30))).toEqual([...single(1, 30), ...usual(1, 40)]);
+  });
+
+  test.each([
+    ['all runs', 5_000_000, 5_000_000, 4],
+    ['all runs', 2_000_000, 2_000_000, 10],
+    ['only the single faults', 5_000_000, 500_000, 20],
+  ])('if %s make many system calls (%d, %d), %d of the usual seeds run', (_, ofSingle, ofUsual, count) => {
+    const costOf = (seed: string) => ({ systemCalls: isOfSingleFaults(seed) ? ofSingle : ofUsual });
+    const outcomes = sweep(plan, 4, loaded.scenario, costOf);
+    expect(seedsIn(outcomes)).toEqual([...single(1, 4), ...usual(1, count)]);
+    expect(dueSeeds(loaded, plan, outcomes)).toEqual(seedsIn(outcomes));
   });
 
   test('a long phase ends at four times the effort, and the rest has a range of seeds', () => {

@@ -91,7 +91,7 @@ test.each<[string, Files, string]>([
   ['cd server && java -classpath bin Main', { 'server/bin/Main.class': '' }, '-cp server/bin '],
   ['sh start.sh', { 'start.sh': 'JAR=kv.jar\nexec java -cp "$JAR:$OTHER" Main' }, '-cp kv.jar '],
   ['./bin/server', { 'target/classes/Main.class': '' }, '-cp target/classes '],
-  ['java Server.java', {}, ''],
+  ['java Server.java', {}, '-cp . '],
 ])('a client in Java is compiled against the classes of %s', async (command, project, option) => {
   const { run } = await written('java', { commands: [command, command] }, project);
   expect(run).toContain(`javac ${option}-d skerry-client/classes `);

@@ -29,6 +29,7 @@ export function describeRun(
   return {
     fingerprint: world.fingerprint.hex(),
     events: world.loop.event + 1,
+    ...(world.programs.systemCalls > 0 && { systemCalls: world.programs.systemCalls }),
     virtualUs: world.nowUs,
     exercised: exercisedIn(run),
     sometimes: Object.assign(run.checks.sometimes(), run.assertions.sometimes),

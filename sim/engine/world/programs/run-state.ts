@@ -52,6 +52,8 @@ export class SharedRunState {
   hasLockPauses = false;
   /** See `Scenario.lacksDisassembler`. */
   lacksDisassembler = false;
+  /** How many system calls executables have made. */
+  systemCalls = 0;
   readonly processIds = new ProcessIds();
   readonly coins = new Coins();
   readonly missingFeatures = new MissingFeatures();

@@ -92,8 +92,9 @@ export class Scheduler {
     try {
       this.clock.advance(dueNs);
       task();
-      for (let steps = 0; steps < stepsPerTick && this.#ready.length > 0 && !this.#isOver; steps += 1)
-        this.#next().step();
+      let steps = 0;
+      for (; steps < stepsPerTick && this.#ready.length > 0 && !this.#isOver; steps += 1) this.#next().step();
+      this.#host.run.systemCalls += steps;
       if (!this.#isOver) this.#setAlarm();
     } catch (error) {
       if (!(error instanceof ManagedProcessLost)) throw error;
