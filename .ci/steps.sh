@@ -77,8 +77,8 @@ install_from_npm() {
 }
 # install_go <folder> [version]: Debian 12's Go is too old. Without a version, one that this machine has will do.
 install_go() {
-  [[ -z ${2:-} && $(go version 2>/dev/null) =~ go1\.(2[2-9]|[3-9][0-9]) ]] ||
-    micromamba create -y -q -p "$1" --override-channels -c conda-forge "go-nocgo=${2:-1.26}"
+  [[ -z ${2:-} && $(go version 2>/dev/null) =~ go1\.(2[7-9]|[3-9][0-9]) ]] ||
+    micromamba create -y -q -p "$1" --override-channels -c conda-forge "go-nocgo=${2:-1.27}"
 }
 export -f install_packages install_from_debian install_from_npm install_go
 export PATH=$work/go/bin:$PATH

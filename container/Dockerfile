@@ -2,7 +2,7 @@
 #
 #   docker build -t skerry node_modules/skerry/container
 #   docker run --rm -it -v "${PWD}:/work" skerry
-ARG NODE_VERSION=22
+ARG NODE_VERSION=26
 FROM node:${NODE_VERSION}-bookworm-slim
 
 # skerry compiles a small C library for the servers. g++, make and Python build the native addons of a project.

@@ -19,14 +19,13 @@ jobs:
     timeout-minutes: 75
     # The script expects root on Debian, and the tests in which `init` watches a command create namespaces and mounts.
     container:
-      image: node:20-bookworm
+      image: node:26-bookworm
       options: --privileged --init --shm-size 2g
     steps:
       - uses: actions/checkout@v4
       - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
-      - run: npm install --global npm@11
       - uses: actions/setup-go@v5
-        with: { go-version: '1.26', cache: false }
+        with: { go-version: '1.27', cache: false }
       - run: .ci/run
 
   smoke:
@@ -41,7 +40,7 @@ jobs:
       - uses: actions/checkout@v4
       - uses: actions/setup-node@v4
         with:
-          node-version: 24
+          node-version: 26
       - run: npm ci
       - run: npm run smoke
       - name: Build the container, and run it on a project that was installed for a Mac

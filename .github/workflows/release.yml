@@ -30,12 +30,11 @@ jobs:
     timeout-minutes: 60
     # The script expects root on Debian.
     container:
-      image: node:20-bookworm
+      image: node:26-bookworm
       options: --privileged --init --shm-size 2g
     steps:
       - uses: actions/checkout@v4
       - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
-      - run: npm install --global npm@11
       - uses: mamba-org/setup-micromamba@v2
         with:
           init-shell: none
@@ -46,14 +45,13 @@ jobs:
     runs-on: ubuntu-latest
     timeout-minutes: 300
     container:
-      image: node:20-bookworm
+      image: node:26-bookworm
       options: --privileged --init --shm-size 2g
     defaults:
       run:
         shell: bash
     steps:
       - uses: actions/checkout@v4
-      - run: npm install --global npm@11
       - name: Install servers and packages
         run: source .ci/steps.sh && install_from_debian && install_from_npm
       - name: Choose seeds that no earlier night has tried

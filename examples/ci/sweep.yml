@@ -15,7 +15,7 @@ jobs:
     steps:
       - uses: actions/checkout@v4
       - uses: actions/setup-node@v4
-        with: { node-version: 22, cache: npm }
+        with: { node-version: 26, cache: npm }
       - name: Install Postgres, Redis and a C compiler
         run: sudo apt-get update && sudo apt-get install -y postgresql redis-server gcc libc6-dev
       - run: npm ci
@@ -33,7 +33,7 @@ jobs:
     steps:
       - uses: actions/checkout@v4
       - uses: actions/setup-node@v4
-        with: { node-version: 22, cache: npm }
+        with: { node-version: 26, cache: npm }
       - name: Install Postgres, Redis and a C compiler
         run: sudo apt-get update && sudo apt-get install -y postgresql redis-server gcc libc6-dev
       - run: npm ci

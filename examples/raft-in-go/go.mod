@@ -1,5 +1,5 @@
 module example.com/store
 
-go 1.22
+go 1.27
 
-require github.com/hashicorp/raft v1.7.3
+require github.com/hashicorp/raft v1.8.0

@@ -19,7 +19,7 @@ const rust = {
   start: './target/release/store',
   run: 'cargo run --bin store',
   files: {
-    'Cargo.toml': '[package]\nname = "store"\nversion = "0.1.0"\nedition = "2021"\n',
+    'Cargo.toml': '[package]\nname = "store"\nversion = "0.1.0"\nedition = "2024"\n',
     'src/main.rs': `use std::io::{BufRead, BufReader, Write};
 fn main() {
     let port = std::env::args().nth(1).unwrap();

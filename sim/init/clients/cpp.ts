@@ -112,7 +112,7 @@ export const cppClient: ClientWriter = (request) => {
   const headers = ['.', 'include', 'src'].filter(isFolder).map((path) => `-I${path}`);
   const [source, executable] = [`${folder}/calls.cpp`, `./${folder}/client`].map(shellWord);
   return {
-    run: `c++ -std=c++20 -pthread ${headers.join(' ')} ${source} -o ${executable} && ${executable}`,
+    run: `c++ -std=c++23 -pthread ${headers.join(' ')} ${source} -o ${executable} && ${executable}`,
     files: {
       [`${folder}/calls.cpp`]: paragraphs(
         `${headingOf(syntax)}\n#include "runtime.hpp"`,

@@ -71,7 +71,7 @@ const rust = (name: string, dependencies: string, end: string): Owner => {
     language: 'rust',
     tool: 'cargo',
     project: {
-      'Cargo.toml': `[package]\nname = "store"\nversion = "0.1.0"\nedition = "2021"\n[dependencies]\n${dependencies}`,
+      'Cargo.toml': `[package]\nname = "store"\nversion = "0.1.0"\nedition = "2024"\n[dependencies]\n${dependencies}`,
       'src/lib.rs': '',
     },
     bodies: {

@@ -290,7 +290,7 @@ describe.skipIf(!canRunExecutables)(`executables (${withoutExecutables})`, () =>
   });
 
   describe.skipIf(spawnSync('cargo', ['--version']).status !== 0)('Cargo (needs cargo)', () => {
-    const manifest = '[package]\nname = "pair"\nversion = "0.1.0"\nedition = "2021"\n';
+    const manifest = '[package]\nname = "pair"\nversion = "0.1.0"\nedition = "2024"\n';
     const printer =
       'fn main() { println!("{:?}", std::env::args().collect::<Vec<_>>()); std::thread::park(); }';
 

@@ -7,7 +7,7 @@ import { relativePath } from '../../../platform/paths.ts';
 import { CommandError } from '../../commands/shell.ts';
 
 /** The versions on which skerry is tested. A newer one may well work. */
-export const newestMinor = 26;
+export const newestMinor = 27;
 const oldestMinor = 22;
 
 /** What `go list` says about a package. See `go help list`. */

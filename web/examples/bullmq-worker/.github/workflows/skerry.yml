@@ -8,7 +8,7 @@ jobs:
     steps:
       - uses: actions/checkout@v4
       - uses: actions/setup-node@v4
-        with: { node-version: 22, cache: npm }
+        with: { node-version: 26, cache: npm }
       # skerry starts its own servers, so it needs their binaries rather than service containers.
       - run: sudo apt-get update && sudo apt-get install -y postgresql redis-server gcc libc6-dev
       # This needs package-lock.json and skerry's tarball in the repository. See README.md.
