@@ -7,13 +7,7 @@
  * message freezes its objects and arrays in place, and copies its byte arrays.
  */
 export type Message =
-  | null
-  | boolean
-  | number
-  | string
-  | Uint8Array
-  | readonly Message[]
-  | { readonly [key: string]: Message };
+  null | boolean | number | string | Uint8Array | readonly Message[] | { readonly [key: string]: Message };
 
 /** Deeper nesting is treated as a cycle. */
 const depthMax = 64;

@@ -61,7 +61,7 @@ export class CachingClient implements CacheClient {
     const attempts = this.#start();
     const { length } = await this.#owners(key);
     const first = length === 0 ? 0 : this.#host.random.below(length, 'first owner');
-    for (let failed = 0; failed < length && attempts.leftMs > this.#options.storeTimeout; ) {
+    for (let failed = 0; failed < length && attempts.leftMs > this.#options.storeTimeout;) {
       const owners = await this.#owners(key);
       const found = await this.#lookUp(owners[(first + failed) % owners.length]!, key, attempts);
       if (found === undefined) failed += 1;
@@ -195,7 +195,7 @@ export class CachingClient implements CacheClient {
   /** Returns undefined if no cache did the write for certain. */
   async #writeThrough(write: Write, attempts: Attempts): Promise<Written | undefined> {
     const { length } = await this.#owners(write.key);
-    for (let failed = 0; failed < length && attempts.leftMs > 0; ) {
+    for (let failed = 0; failed < length && attempts.leftMs > 0;) {
       const owners = await this.#owners(write.key);
       const request = { ...write, view: this.#views.version };
       const timeoutMs = Math.min(this.#options.attemptTimeout, attempts.leftMs);

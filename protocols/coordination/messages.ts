@@ -105,8 +105,7 @@ export type Contents = { readonly revision: number; readonly items: readonly Ite
 
 /** The changes up to a revision, or the last revision whose changes are gone. */
 export type Changes =
-  | { readonly revision: number; readonly changes: readonly Change[] }
-  | { readonly compacted: number };
+  { readonly revision: number; readonly changes: readonly Change[] } | { readonly compacted: number };
 
 /** The ttl of a session, how long it has been open, and how long it has left, in milliseconds; null if it is not open. */
 export type SessionInfo = { readonly ttlMs: number; readonly openMs: number; readonly leftMs: number } | null;

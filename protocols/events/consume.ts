@@ -64,7 +64,7 @@ async function handleOne(
   { topic, attempts, handle }: Consumption,
 ): Promise<void> {
   const [partition, offset, event] = received;
-  for (let rejections = 0; rejections < attempts; ) {
+  for (let rejections = 0; rejections < attempts;) {
     const isHandled = await answerOf(handle(received));
     if (isHandled === true) return;
     if (isHandled === false) rejections += 1;

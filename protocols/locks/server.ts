@@ -58,7 +58,7 @@ export function lockServer(
 
 /** Runs until the disk fails, which ends the program. */
 async function saveEverySecond(clock: Clock, table: LockTable, save: () => Promise<void>): Promise<never> {
-  for (let saved = table.state; ; ) {
+  for (let saved = table.state; ;) {
     await clock.sleep(1000);
     if (table.state === saved) continue;
     saved = table.state;

@@ -181,7 +181,7 @@ export class ShardClient implements ShardedStore {
     this.#assertOrdered();
     const deadlineMs = this.#deadline();
     const found: Entry[] = [];
-    for (let next: string | null = from; next !== null && (to === null || next < to); ) {
+    for (let next: string | null = from; next !== null && (to === null || next < to);) {
       const range = this.#map.rangeOf(next);
       const until: string | null = range.to === null || (to !== null && to < range.to) ? to : range.to;
       const entries = await this.#read(deadlineMs, range.shard, { from: next, to: until });

@@ -93,10 +93,7 @@ export type GroupQuery = { readonly shard: number; readonly keys: Wanted };
 export type Entry = readonly [key: string, value: Value];
 
 export type Found =
-  | { readonly status: 'done'; readonly values: readonly Entry[] }
-  | Split
-  | Locked
-  | Elsewhere;
+  { readonly status: 'done'; readonly values: readonly Entry[] } | Split | Locked | Elsewhere;
 
 const steps = list(object({ key: text, from: optional(scalar), to: optional(scalar) }));
 const moving = { shard: count, move: integer(1) };

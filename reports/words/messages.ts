@@ -56,7 +56,7 @@ function compactJson(text: string, most: number): string {
   let short = text
     .replace(/"([\w$-]+)":\s*/g, '$1:')
     .replace(/(?<=[\da-f]{8})(-[\da-f]{4}){3}-[\da-f]{12}/g, '…');
-  for (let before = ''; short.length > most && short !== before; ) {
+  for (let before = ''; short.length > most && short !== before;) {
     before = short;
     short = short
       .replace(/(?<=[{,])[\w$-]+:(null|false|0|""|\[\]|\{\})(,|(?=\}))/g, '')

@@ -156,7 +156,7 @@ async function sendAndRead(
   if (!(await attempt({ f: 'send', value: [['send', key, event]] }))) return false;
   const sent = [event, ...earlier.flatMap(({ f, value }) => (f === 'send' ? (value as Sending)[0][2] : []))];
   const look = async () => {
-    for (let reached = -1; ; ) {
+    for (let reached = -1; ;) {
       const reply = await attempt({ key, ...poll });
       if (reply === undefined) return undefined;
       const entries = polledIn(reply.value)[key] ?? [];
@@ -198,7 +198,7 @@ function byPartition(method: string, result: readonly LoggedEvent[]): Polled {
 /** Resolves with the places of the events. */
 async function readToEnd({ ask }: Reads, key: string): Promise<string[]> {
   const places: string[] = [];
-  for (let reached = -1; ; ) {
+  for (let reached = -1; ;) {
     const { value } = await ask({ key, ...poll });
     const [last = reached] = polledIn(value)[key]?.at(-1) ?? [];
     if (last <= reached) return places;
@@ -219,7 +219,7 @@ async function drain(
 ): Promise<void> {
   const seen = new Set<string>();
   let hasJoined = false;
-  for (let idle = 0; awaited.some((place) => !seen.has(place)); ) {
+  for (let idle = 0; awaited.some((place) => !seen.has(place));) {
     if (!hasJoined) await ask({ f: 'assign', value: partitions });
     const reply = await attempt(poll);
     hasJoined = reply !== undefined;

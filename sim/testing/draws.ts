@@ -125,7 +125,7 @@ export class Draws {
     isSpent: () => boolean,
   ): Promise<void> {
     let best: Draws = this;
-    for (let [index, step] = [0, 0]; index < best.#arbitraries.length && !isSpent(); ) {
+    for (let [index, step] = [0, 0]; index < best.#arbitraries.length && !isSpent();) {
       const { seed, paths } = best.drawn;
       const longer = best.#arbitraries.map((_, at) => [
         ...(paths[at] ?? []),

@@ -66,7 +66,7 @@ describe('the availability for a client', () => {
 function randomHistory(random: Random): History {
   const operations: Operation[] = [];
   for (let process = 0; process <= random(3); process += 1) {
-    for (let callUs = random(10); callUs < 50; ) {
+    for (let callUs = random(10); callUs < 50;) {
       const returnUs = callUs + random(10);
       const type = (['ok', 'ok', 'fail', 'info'] as const)[random(4)]!;
       operations.push({ process, f: 'get', type, call: callUs, return: returnUs, callUs, returnUs });

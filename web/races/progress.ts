@@ -26,7 +26,7 @@ export function unsentWrites(
   );
   const isBlocked = (request: ListedRequest) =>
     prerequisitesOf(request, requests).some((choices) => choices.every((other) => failing.has(other)));
-  for (let count = 0; count < failing.size; ) {
+  for (let count = 0; count < failing.size;) {
     count = failing.size;
     for (const request of waiting.filter(isBlocked)) failing.add(request);
   }

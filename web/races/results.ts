@@ -177,8 +177,7 @@ export type ExemptionName =
  * - `other-state`: a regression test reached an end state that only a full search can judge.
  */
 export type RecoveryOmission =
-  | 'texts'
-  | ('unbroken' | 'unpaired' | 'loop-steps' | 'second-faults' | 'missed' | 'other-state');
+  'texts' | ('unbroken' | 'unpaired' | 'loop-steps' | 'second-faults' | 'missed' | 'other-state');
 
 /** Something that was not tested or compared, so a passing result does not cover it. */
 export interface Omission {

@@ -19,8 +19,7 @@ import { gridLines } from './end-state-tables.ts';
 import { type EndStateGrid, gridOf } from './end-states.ts';
 
 export type ShownComparison =
-  | SerialComparison
-  | { readonly type: 'web/end-state'; readonly grid: EndStateGrid };
+  SerialComparison | { readonly type: 'web/end-state'; readonly grid: EndStateGrid };
 
 export interface SerialComparison {
   readonly type: 'web/serial';

@@ -45,7 +45,7 @@ export async function sendSnapshot(
   send: (part: SnapshotPart) => Promise<number | null>,
 ): Promise<boolean> {
   const { length } = text;
-  for (let offset = 0; offset < length; ) {
+  for (let offset = 0; offset < length;) {
     const part = { lastIndex, lastTerm, text: text.slice(offset, offset + partMax), offset, length };
     const received = await send(part);
     if (received === null) return false;

@@ -278,7 +278,7 @@ class Coordinator {
     const failures: string[] = [];
     const first = this.#sendCommit(record, record.participants, failures);
     const finish = async (): Promise<Outcome> => {
-      for (let left = await first; left.length > 0; ) left = await this.#sendCommit(record, left, failures);
+      for (let left = await first; left.length > 0;) left = await this.#sendCommit(record, left, failures);
       const failure = failures.length === 0 ? {} : { failure: failures.join('; ') };
       if (failures.length > 0) {
         this.#host.log('committed in part', { transaction, ...failure });

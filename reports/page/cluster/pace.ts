@@ -39,7 +39,7 @@ export class Pace {
   /** The virtual time after some real time. It never skips the start of a message. */
   after(atUs: number, realMs: number): number {
     let nowUs = atUs;
-    for (let leftMs = realMs; leftMs > 0 && nowUs < this.#endUs; ) {
+    for (let leftMs = realMs; leftMs > 0 && nowUs < this.#endUs;) {
       const [rate, untilUs] = this.#rateAt(nowUs);
       const neededMs = (untilUs - nowUs) / rate;
       nowUs = neededMs <= leftMs ? untilUs : nowUs + leftMs * rate;
@@ -56,7 +56,7 @@ export class Pace {
   /** The real time that a part of the run takes. */
   realMs(fromUs: number, toUs: number): number {
     let totalMs = 0;
-    for (let nowUs = fromUs; nowUs < Math.min(toUs, this.#endUs); ) {
+    for (let nowUs = fromUs; nowUs < Math.min(toUs, this.#endUs);) {
       const [rate, untilUs] = this.#rateAt(nowUs);
       totalMs += (Math.min(untilUs, toUs) - nowUs) / rate;
       nowUs = untilUs;

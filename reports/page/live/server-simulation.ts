@@ -69,7 +69,7 @@ async function* repliesTo(request: LiveRequest, signal?: AbortSignal): AsyncGene
   }).catch(lost);
   if (!response.ok) throw new Error(await response.text());
   const reader = response.body!.pipeThrough(new TextDecoderStream()).getReader();
-  for (let begun = ''; ; ) {
+  for (let begun = ''; ;) {
     const { value } = await reader.read().catch(lost);
     if (value === undefined) return;
     const lines = value.split('\n');

@@ -173,7 +173,7 @@ function memoryViolation(registers: Registers, stepsMax: number): Violation | In
     if (session.every(isWrite)) continue;
     const before = new Map<number, Set<RegisterAccess>>();
     const forced: Forced[] = [];
-    for (let isGrowing = true; isGrowing; ) {
+    for (let isGrowing = true; isGrowing;) {
       isGrowing = false;
       steps += accesses.length;
       if (steps > stepsMax) {

@@ -172,7 +172,7 @@ function addRealTime({ accesses, keys }: Registers, order: Precedence): void {
     let gathered = -1;
     for (const write of byCall) {
       const { call } = write.operation;
-      for (let next = byReturn[returned]; next !== undefined && endOf(next.operation) < call; ) {
+      for (let next = byReturn[returned]; next !== undefined && endOf(next.operation) < call;) {
         const more = order.gathering();
         if (gathered !== -1) order.add(gathered, more, 'real time');
         order.add(next.at, more, 'real time');

@@ -91,7 +91,7 @@ function judgeKey(part: readonly Operation[], options: StalenessOptions, violati
   let counting = 0;
   for (const read of reads) {
     // Reads are in the order of their calls and writes in that of their returns, so writes only join.
-    for (let write = stored[counting]; write !== undefined && isOver(write, read, withinUs); ) {
+    for (let write = stored[counting]; write !== undefined && isOver(write, read, withinUs);) {
       newer.add(counting);
       write = stored[++counting];
     }

@@ -150,7 +150,7 @@ function shrink(
   let result = failed;
   for (let size = Math.ceil(left.certain.length / 2); ; size = Math.ceil(size / 2)) {
     const before = left.certain.length;
-    for (let at = 0; at < left.certain.length && !attempts.isSpent; ) {
+    for (let at = 0; at < left.certain.length && !attempts.isSpent;) {
       const isOut = (operation: Operation, place: number): boolean =>
         place >= at && place < at + size && !pinned.includes(operation);
       const out = left.certain.filter(isOut);

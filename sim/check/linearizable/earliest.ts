@@ -35,7 +35,7 @@ export function earliest(
   const returns = Float64Array.from(history.map(endOf).filter((end) => end <= last)).sort();
   let first = found;
   let work = workMax;
-  for (let [low, high] = [0, returns.length - 1]; low < high && work > 0; ) {
+  for (let [low, high] = [0, returns.length - 1]; low < high && work > 0;) {
     const middle = (low + high) >>> 1;
     const known = until(history, returns[middle]!);
     work -= known.length;

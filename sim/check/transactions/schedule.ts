@@ -150,7 +150,7 @@ class Search {
 
   /** Places the events that cannot be wrong, and lists those that could come next. */
   #enter(): Choice {
-    for (let length = -1; length < this.#schedule.length && this.#budget.afford(this.#ready.size); ) {
+    for (let length = -1; length < this.#schedule.length && this.#budget.afford(this.#ready.size);) {
       length = this.#schedule.length;
       for (const event of this.#ready) if (!event.isChoice && this.#isPossible(event)) this.#place(event);
     }

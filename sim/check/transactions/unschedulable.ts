@@ -69,7 +69,7 @@ function without(history: History, removed: History): Operation[] {
   const readsLost = (step: MicroOperation) =>
     step[0] === 'r' && versionsIn(step).some((version) => lost.has(version));
   removed.forEach(remove);
-  for (let count = -1; count < gone.size; ) {
+  for (let count = -1; count < gone.size;) {
     count = gone.size;
     for (const operation of history)
       if (!gone.has(operation) && microOperations(operation).some(readsLost)) remove(operation);

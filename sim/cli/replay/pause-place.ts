@@ -9,8 +9,7 @@ import { milliseconds } from '../arguments.ts';
 
 /** A virtual time, or the `seq` of a trace event. */
 export type PausePlace =
-  | { readonly type: 'time'; readonly atUs: number }
-  | { readonly type: 'event'; readonly seq: number };
+  { readonly type: 'time'; readonly atUs: number } | { readonly type: 'event'; readonly seq: number };
 
 /** Whether the run has come to the place of `--pause-at`. */
 export type IsReached = (now: Moment) => boolean;

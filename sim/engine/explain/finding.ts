@@ -120,13 +120,7 @@ export function withoutRecord({ record: _, ...outcome }: Outcome): Outcome {
  * run out of memory, the program is a child process, the budget of the command is spent, or a few runs would take longer than shrinking may.
  */
 export type NotShrunkReason =
-  | 'passes'
-  | 'script-differs'
-  | 'not-deterministic'
-  | 'lost'
-  | 'real-time'
-  | 'no-time'
-  | 'too-slow';
+  'passes' | 'script-differs' | 'not-deterministic' | 'lost' | 'real-time' | 'no-time' | 'too-slow';
 
 /** How two runs of one seed differed. */
 export interface Difference {

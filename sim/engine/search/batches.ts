@@ -102,7 +102,7 @@ export function* batchesOf(
       if (seeds.length > 0) yield batch(seeds, rules);
       return;
     }
-    for (let from = 0; from < seeds.length; ) {
+    for (let from = 0; from < seeds.length;) {
       const some = seeds.slice(from, from + batchSize());
       from += some.length;
       yield batch([...branches.take(Math.floor(some.length / (runsPerBranch - 1))), ...some], rules);

@@ -6,12 +6,7 @@ import { mayHideViolation, type RunReason } from './reason.ts';
 
 /** The exemptions for a violation. `exemptions.ts` says when each applies, except for `not promised`; see `notPromised`. */
 export type RunExemption =
-  | 'lost lease'
-  | 'late expiry'
-  | 'overruled write'
-  | 'crashed holder'
-  | 'damaged disk'
-  | 'not promised';
+  'lost lease' | 'late expiry' | 'overruled write' | 'crashed holder' | 'damaged disk' | 'not promised';
 
 /** What a run has shown about one check. `unjudged` counts what it has left out, by the reasons in `exemptions.ts`. */
 export type CheckResult = CheckFinding & { readonly unjudged?: Readonly<Record<string, number>> };

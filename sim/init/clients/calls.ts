@@ -6,15 +6,7 @@ const typedParameters = ['amount', 'steps', 'writes', 'lost'] as const;
 
 /** Each is named like a field of skerry's lines, or is supplied by the runtime. */
 export type ParameterName =
-  | 'address'
-  | 'key'
-  | 'value'
-  | 'from'
-  | 'to'
-  | 'account'
-  | 'service'
-  | 'transaction'
-  | TypedParameter;
+  'address' | 'key' | 'value' | 'from' | 'to' | 'account' | 'service' | 'transaction' | TypedParameter;
 type TypedParameter = (typeof typedParameters)[number];
 
 export type ParameterKind = 'text' | TypedParameter;

@@ -30,8 +30,7 @@ export type Outsider = Addressee & OmittedPart;
 
 /** A container or a package, tagged with its role in the simulation. A task, such as a migration, runs once. */
 export type StackPart =
-  | ({ readonly role: 'application' | 'task' } & StackMember)
-  | ({ readonly role: 'omitted' } & Outsider);
+  ({ readonly role: 'application' | 'task' } & StackMember) | ({ readonly role: 'omitted' } & Outsider);
 
 /** Calls `read` with the working directory temporarily changed to `folder`. */
 export function within<Result>(folder: string, read: () => Result): Result {

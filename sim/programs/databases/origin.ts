@@ -17,7 +17,7 @@ export class Origins {
   /** The next bytes of the stream, cut where their origin changes. */
   *split(bytes: Uint8Array): Generator<Uint8Array> {
     const nextOffset = () => this.#writes[0]?.offset ?? Number.POSITIVE_INFINITY;
-    for (let done = 0; done < bytes.length; ) {
+    for (let done = 0; done < bytes.length;) {
       while (nextOffset() <= this.#offset) {
         const { origin, claims = [] } = this.#writes.shift()!;
         this.#writer = origin;

@@ -105,7 +105,7 @@ export class FunctionCaller {
   async awaitExports(names: readonly Wanted[], withinMs = Number.POSITIVE_INFINITY): Promise<void> {
     const { clock } = this.host;
     const isMissing = (wanted: Wanted) => [wanted].flat().every((name) => this.constant(name) === undefined);
-    for (let waitedMs = 0; names.some(isMissing) && waitedMs < withinMs; ) {
+    for (let waitedMs = 0; names.some(isMissing) && waitedMs < withinMs;) {
       const ms = 2 + Math.min(waitedMs / 4, 250);
       await clock.sleep(ms);
       waitedMs += ms;

@@ -7,8 +7,7 @@ import { type AbortedJob, WorkerError, Workers } from '../threads/workers.ts';
 
 /** `reason` says in words why there is no result. */
 export type Watched<Result> =
-  | { readonly result: Result }
-  | { readonly reason: string; readonly abort: AbortedJob };
+  { readonly result: Result } | { readonly reason: string; readonly abort: AbortedJob };
 
 /** A worker that keeps what it has loaded for further jobs. */
 export class WatchedWorker {

@@ -34,8 +34,7 @@ interface ShrinkFailureOptions extends Pick<OneRunOptions, 'pool'> {
 }
 
 export type ShrinkResult =
-  | { readonly shrunk: Shrunk }
-  | { readonly shrunk?: undefined; readonly reason: NotShrunkReason };
+  { readonly shrunk: Shrunk } | { readonly shrunk?: undefined; readonly reason: NotShrunkReason };
 
 /**
  * Shrinks a seed's failure as far as the budget allows, and confirms that the result fails twice with the same

@@ -108,8 +108,7 @@ export type ObjectWorkloadName = keyof OptionsByObjectWorkload;
 
 /** A workload that can drive objects: its name, or a `type` with options. */
 export type ObjectWorkload<Name extends ObjectWorkloadName> =
-  | Name
-  | ({ readonly type: Name } & Pace & NoInfer<OptionsByObjectWorkload[Name]>);
+  Name | ({ readonly type: Name } & Pace & NoInfer<OptionsByObjectWorkload[Name]>);
 
 type MethodsOf<Name> = Name extends keyof typeof calledFunctions
   ? (typeof calledFunctions)[Name][number] | (Name extends 'kv' ? 'put' | 'cas' : never)

@@ -135,7 +135,7 @@ function apply(content: number[], change: Change): void {
 function partsOf(change: Change): Change[] {
   if ('length' in change) return [change];
   const parts: Change[] = [];
-  for (let at = 0; at < change.bytes.length; ) {
+  for (let at = 0; at < change.bytes.length;) {
     const end = Math.min(change.bytes.length, at + sectorBytes - ((change.offset + at) % sectorBytes));
     parts.push({ offset: change.offset + at, bytes: change.bytes.slice(at, end) });
     at = end;

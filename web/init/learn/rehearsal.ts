@@ -153,7 +153,7 @@ export class Rehearsal {
           last,
         })),
       );
-    for (let count = -1; count < this.#progress.working.size; ) {
+    for (let count = -1; count < this.#progress.working.size;) {
       count = this.#progress.working.size;
       for (const { listed, last } of open) {
         if (this.#progress.working.has(listed.name)) continue;

@@ -179,7 +179,7 @@ export class Lab {
     const played = () =>
       inTurn?.changesReplica ? this.#onReplica(inTurn.repetition ?? 0, experiment) : experiment;
     const used = this.#bench;
-    for (let waitedUs = 0; ; ) {
+    for (let waitedUs = 0; ;) {
       const seen = await this.observeWith(
         (bench) => bench.observe(played(), inTurn),
         experiment,

@@ -75,7 +75,7 @@ export class RequestSurvey {
       if (profiles.size > count) this.#profiler.learnRoutine(false);
     };
     await introduceReads(() => true);
-    for (let count = -1; count !== profiles.size; ) {
+    for (let count = -1; count !== profiles.size;) {
       count = profiles.size;
       for (const request of missing()) {
         if (!profiles.has(request.name)) await this.#introduce(request, attemptsMax.refused);

@@ -93,7 +93,7 @@ function unreachedCas(
 ): number {
   const isReached = new Uint8Array(count);
   const follow = (start: number): void => {
-    for (let value = start; isObserved[value] === 1; ) {
+    for (let value = start; isObserved[value] === 1;) {
       const cas = replacement[value]!;
       if (cas === none) return;
       isReached[cas] = 1;

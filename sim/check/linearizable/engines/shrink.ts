@@ -33,7 +33,7 @@ export function shrunk(
     break;
   }
   for (let size = core.length >> 1; size >= 1; size = size === 1 ? 0 : (size + 1) >> 1) {
-    for (let at = 0; at < core.length && left > 0; ) {
+    for (let at = 0; at < core.length && left > 0;) {
       const candidate = withWriters(register, core.toSpliced(at, size));
       if (candidate.length > 0 && isEnough(candidate)) core = candidate;
       else at += size;

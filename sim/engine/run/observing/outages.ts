@@ -8,8 +8,7 @@ import type { Fault } from '../../world/spec.ts';
 
 /** Which servers an outage has taken away: one that has no copies, one copy of a program, one of a system that is all copies, or several. */
 export type OutageSubject =
-  | { readonly type: 'server' | 'copy'; readonly name: string }
-  | { readonly type: 'one' | 'several' };
+  { readonly type: 'server' | 'copy'; readonly name: string } | { readonly type: 'one' | 'several' };
 
 /** Outages of the same kind are added up. */
 interface OutageKind {

@@ -111,7 +111,7 @@ export async function readAfterRestart(run: Run, client: LastClient): Promise<vo
 export async function readWithFailovers({ world, faults, scenario }: Run, client: LastClient): Promise<void> {
   const cutOffUsMax = cutOffUsOf(scenario);
   world.network.path.healTheRest();
-  for (const left = minoritiesOf(replicasAmong(world)); left.length > 0; ) {
+  for (const left = minoritiesOf(replicasAmong(world)); left.length > 0;) {
     world.at(world.nowUs, () => faults.endAll());
     await client.rest(rejoinUs);
     const place = left.findIndex((minority) => minority.includes(client.lastServer));

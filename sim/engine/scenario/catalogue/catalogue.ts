@@ -188,8 +188,7 @@ export function withEntries(catalogue: Catalogue, module: Module): Extended {
 }
 
 type Extended =
-  | { readonly ok: true; readonly catalogue: Catalogue }
-  | { readonly ok: false; readonly message: string };
+  { readonly ok: true; readonly catalogue: Catalogue } | { readonly ok: false; readonly message: string };
 
 const failed = (message: string): Extended => ({ ok: false, message });
 

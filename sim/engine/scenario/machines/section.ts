@@ -20,8 +20,7 @@ const coreKinds: readonly MachineKind[] = [programKind, protocolKind, databaseKi
 
 /** An entry of one of the kinds that every catalogue has, as a file writes it. A text is the path of a program. */
 export type WrittenMachine =
-  | string
-  | z.input<typeof programSchema | typeof protocolSchema | typeof databaseSchema>;
+  string | z.input<typeof programSchema | typeof protocolSchema | typeof databaseSchema>;
 
 export const machineKindOf = ({ kind }: MachineSpec, { machineKinds }: Kinds): MachineKind =>
   [...coreKinds, ...machineKinds].find(({ name }) => name === kind)!;

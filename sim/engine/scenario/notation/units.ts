@@ -6,8 +6,7 @@ import type { Ratio } from '../../../../protocols/host.ts';
 import type { ProblemDetails } from '../problem.ts';
 
 export type Reading<T> =
-  | { readonly ok: true; readonly value: T }
-  | { readonly ok: false; readonly problem: ProblemDetails };
+  { readonly ok: true; readonly value: T } | { readonly ok: false; readonly problem: ProblemDetails };
 
 /** What a value may be written as, besides plain text and numbers. */
 export type Notation = 'duration' | 'size' | 'rate' | 'odds' | 'ppm';

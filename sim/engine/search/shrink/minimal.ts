@@ -16,7 +16,7 @@ export async function minimal<T>(
   while (kept.length > 1) {
     const size = Math.ceil(kept.length / parts);
     let isSmaller = false;
-    for (let start = 0; start < kept.length; ) {
+    for (let start = 0; start < kept.length;) {
       const rest = [...kept.slice(0, start), ...kept.slice(start + size)];
       if (rest.length > 0 && rest.length < kept.length && (await fails(rest))) {
         // The next part is now at the same place.

@@ -96,7 +96,7 @@ export class FileContent {
 
   #write(offset: number, bytes: Uint8Array): void {
     invariant(offset >= 0, 'no write begins before its file');
-    for (let done = 0; done < bytes.length; ) {
+    for (let done = 0; done < bytes.length;) {
       const start = (offset + done) % blockBytes;
       const count = Math.min(bytes.length - done, blockBytes - start);
       const block = this.#writableBlock((offset + done - start) / blockBytes, start + count);

@@ -98,7 +98,7 @@ export class ControlChannel {
     }
     if (bytes !== undefined) scratch.set(bytes, turnBytes);
     try {
-      for (let done = 0; done < turnBytes + size; ) {
+      for (let done = 0; done < turnBytes + size;) {
         done += retrying(() => writeSync(this.#turns, scratch, done, turnBytes + size - done));
       }
     } catch (error) {
@@ -122,7 +122,7 @@ export class ControlChannel {
 
   #take(size: number): Buffer | undefined {
     const parts = [this.#unread];
-    for (let missing = size - this.#unread.length; missing > 0; ) {
+    for (let missing = size - this.#unread.length; missing > 0;) {
       const count = retrying(() => readSync(this.#reports, scratch));
       if (count === 0) return undefined;
       parts.push(Buffer.from(scratch.subarray(0, count)));

@@ -42,8 +42,7 @@ const syscallInstructionBytes = 2;
 
 /** How a process has ended by itself, or through a signal. */
 export type Termination =
-  | { readonly status: number }
-  | { readonly signal: number; readonly where?: string | undefined };
+  { readonly status: number } | { readonly signal: number; readonly where?: string | undefined };
 
 /** What processes need from their kernel. */
 export interface KernelFacilities {

@@ -94,7 +94,7 @@ export function contentCalls(tree: FileTree, descriptors: Descriptors) {
     };
     const copy = () => {
       const bytes = readRest(fds[0]!);
-      for (let done = 0; done < bytes.length; )
+      for (let done = 0; done < bytes.length;)
         done = descriptors.write(fds[1]!, bytes.subarray(done), done).to;
     };
     try {

@@ -267,7 +267,7 @@ export abstract class StreamHandle extends LoopHandle {
   /** Writes as much as fits into the send buffer, and returns the rest. */
   #fillSendBuffer(bytes: Uint8Array): Uint8Array {
     const socket = this.socket!;
-    for (let rest = bytes; ; ) {
+    for (let rest = bytes; ;) {
       const fitting = rest.subarray(0, socket.roomBytes);
       rest = rest.subarray(fitting.length);
       if (!socket.write(fitting, this.system.loop.aheadMs) || rest.length === 0) return rest;

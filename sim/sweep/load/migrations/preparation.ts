@@ -88,7 +88,7 @@ export async function imageOf(name: string, context: MigrationContext): Promise<
       for (const [, spec] of hasProgram ? primariesOf(machines) : []) await findEngine(spec, folder);
       throw error;
     });
-  for (let key = sha256(JSON.stringify([await databaseCodeHash(), inputs])); ; ) {
+  for (let key = sha256(JSON.stringify([await databaseCodeHash(), inputs])); ;) {
     let isFresh = false;
     const buildNow = () => {
       isFresh = true;

@@ -64,7 +64,7 @@ const database =
     });
     for (const cache of host.peers.filter((id) => id.startsWith('m'))) {
       void (async () => {
-        for (let cursor = cursors.get(cache) ?? 0; ; ) {
+        for (let cursor = cursors.get(cache) ?? 0; ;) {
           if (!(await until(() => cursor < visible(), 10_000))) continue;
           const key = outbox[cursor]!;
           if (cacheOf(host.peers, key) !== cache) cursor++;

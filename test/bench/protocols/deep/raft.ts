@@ -388,7 +388,7 @@ function client(host: Host<Wire>, servers: readonly HostId[]) {
   let target = any();
   let count = 0;
   async function ask(kind: 'write' | 'read' | 'change', request: object) {
-    for (const end = host.clock.elapsed() + 7000; host.clock.elapsed() < end; ) {
+    for (const end = host.clock.elapsed() + 7000; host.clock.elapsed() < end;) {
       const reply = await attempt(host.call(target, kind, request as never, { timeoutMs: 2000 }));
       if (reply?.ok) return reply.value;
       target = reply?.leader ?? any();

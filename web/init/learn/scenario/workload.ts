@@ -201,7 +201,7 @@ export function workloadOf(
   const capturedBy = (steps: readonly FullStep[]) =>
     steps.flatMap(({ capture = {} }) => Object.keys(capture));
   const captured = capturedBy(Object.values(flows).flat());
-  for (let doomed = ['']; doomed.length > 0; ) {
+  for (let doomed = ['']; doomed.length > 0;) {
     const sent = Object.keys(flows).filter((name) => changed[name]?.steps.length !== 0);
     const kept = capturedBy([
       ...[...setup, ...login].map(stepOf),

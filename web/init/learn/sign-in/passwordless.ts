@@ -89,7 +89,7 @@ export class PasswordlessSearch {
       const row = await this.#addUser(table, false);
       let credential: Credential | undefined;
       // Repeat until no new claims turn up. Supplying one claim may let the service get far enough to read another.
-      for (let known = -1; row !== undefined && known < gate.claims.size; ) {
+      for (let known = -1; row !== undefined && known < gate.claims.size;) {
         known = gate.claims.size;
         await this.#perform(stepsFor(row, false).slice(-1));
         credential = await gate.credentialOf('{token}');

@@ -11,7 +11,7 @@ const neverIndexed = 0x10;
 
 export function unpack([text]: PackedFields): HeaderField[] {
   const fields: HeaderField[] = [];
-  for (let at = 0; at < text.length; ) {
+  for (let at = 0; at < text.length;) {
     const nameEnd = text.indexOf('\0', at);
     const end = text.indexOf('\0', nameEnd + 1);
     if (nameEnd === -1 || end === -1) break;

@@ -271,7 +271,7 @@ function client(host: Host<Wire>, servers: readonly HostId[]): KvClient {
 
   async function submit(f: Command['f'], key: string, from: Value = null, to: Value = null) {
     const command = { session, number: ++number, f, key, from, to };
-    for (const deadline = host.clock.elapsed() + 1500; host.clock.elapsed() < deadline; ) {
+    for (const deadline = host.clock.elapsed() + 1500; host.clock.elapsed() < deadline;) {
       const reply = await host
         .call(servers[target]!, 'submit', command, { timeoutMs: 300 })
         .catch(unanswered);

@@ -294,7 +294,7 @@ function client(host: Host<Wire>, servers: readonly HostId[]) {
   let target = 0;
 
   async function atLeader<T>(ask: (broker: HostId) => Promise<T>): Promise<T> {
-    for (const deadline = host.clock.elapsed() + 1500; host.clock.elapsed() < deadline; ) {
+    for (const deadline = host.clock.elapsed() + 1500; host.clock.elapsed() < deadline;) {
       const reply = await ask(brokers[target]!).catch(unanswered);
       if (reply !== null) return reply;
       target = (target + 1) % brokers.length;

@@ -140,7 +140,7 @@ async function openStore<T extends object>(disk: Disk, initial: T) {
     },
     /** Resolves when all changes so far are durable. */
     async flush() {
-      for (const wanted = changes; savedChanges < wanted; ) {
+      for (const wanted = changes; savedChanges < wanted;) {
         saving ??= save();
         await saving;
       }

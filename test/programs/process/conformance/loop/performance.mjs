@@ -11,7 +11,7 @@ histogram.recordDelta();
 performance.mark('start', { detail: { a: 1 } });
 await sleep(30);
 const before = performance.eventLoopUtilization();
-for (const end = performance.now() + 40; performance.now() < end; );
+for (const end = performance.now() + 40; performance.now() < end;);
 await sleep(10);
 histogram.recordDelta();
 performance.measure('all', 'start');
