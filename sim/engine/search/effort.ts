@@ -15,7 +15,7 @@ export const effortDefault = 2_000_000;
 const runEvents = 300;
 /** An event of an ordinary program takes about as long as this many events of a protocol. */
 const programWeight = 10;
-/** So does a system call of an executable. One event may have a thousand of those. */
+/** The same for a system call of an executable. One event may have a thousand of those. */
 const systemCallWeight = 1.5;
 /** A run that hangs takes seconds of real time, however few events it has. It counts as this many, so that an effort allows twenty. */
 const abortedRunEvents = 100_000;
