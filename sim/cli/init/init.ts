@@ -113,11 +113,17 @@ async function initCommand(given: ParsedArgs, context: CommandContext): Promise<
 function isEmptyProject(): boolean {
   const ofInstallation =
     /^(\.|node_modules$|package(-lock)?\.json$|pnpm-lock\.yaml$|yarn\.lock$|skerry-.*\.tgz$)/;
-  return readdirSync('.').every((name) => ofInstallation.test(name)) && !hasOwnScripts();
+  return readdirSync('.').every((name) => ofInstallation.test(name)) && !describesProject();
 }
 
-const hasOwnScripts = (): boolean =>
-  Object.keys(readManifest().scripts ?? {}).some((name) => name !== 'test');
+/** Whether package.json has more than tools for tests. An application may consist of nothing but a dependency. */
+function describesProject(): boolean {
+  const { scripts = {}, dependencies = {} } = readManifest();
+  return (
+    Object.keys(scripts).some((name) => name !== 'test') ||
+    Object.keys(dependencies).some((name) => name !== 'skerry')
+  );
+}
 
 const isStartCommand = (path: string): boolean =>
   /^(node|npm|npx|pnpm|yarn|tsx|(ba)?sh|make|go) |\.sh$/.test(path);

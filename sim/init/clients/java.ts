@@ -34,7 +34,7 @@ const resultTypes = {
 const syntaxFor = ({ speaksHttp }: ClientRequest): ClientSyntax => ({
   mark: '//',
   refusal: 'throw new Refused();',
-  cancellation: 'When skerry gives up on a call, it interrupts its thread.',
+  cancellation: 'Each call has a thread of its own, which skerry interrupts when it gives up on the call.',
   example: speaksHttp
     ? [
         'For one request: Response response = sendHttp(address, "PUT", "/keys/a", "7"); It has a status and a body.',

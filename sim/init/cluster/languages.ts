@@ -27,14 +27,26 @@ const signs: Readonly<Partial<Record<Language, RegExp>>> = {
 export const languageOf = (commandsAndFiles: readonly string[]): Language | undefined =>
   (Object.keys(signs) as Language[]).find((name) => commandsAndFiles.some((text) => signs[name]!.test(text)));
 
-/** The language of most of the code in the working directory. Undefined if none of it is in a language that skerry knows. */
+const manifests: Readonly<Record<string, Language>> = {
+  'go.mod': 'go',
+  'Cargo.toml': 'rust',
+  'pyproject.toml': 'python',
+  'requirements.txt': 'python',
+  'pom.xml': 'java',
+};
+
+/** The language whose manifest is in a folder, unless that is JavaScript. */
+export const languageOfManifest = (folder: string): Language | undefined =>
+  Object.entries(manifests).find(([file]) => isFile(`${folder}/${file}`))?.[1];
+
+/** The language of most of the code in the working directory, or else of its manifest. Undefined if skerry knows neither. */
 export function languageOfProject(): Language | undefined {
   const sizes = (Object.keys(sourceFiles) as Language[]).map((language) => ({
     language,
     size: ownFiles(sourceFiles[language]).reduce((sum, file) => sum + 1 + textIn(file).length, 0),
   }));
   const { language, size } = sizes.sort((left, right) => right.size - left.size)[0]!;
-  return size > 0 ? language : undefined;
+  return size > 0 ? language : languageOfManifest('.');
 }
 
 /** Whether a folder has a package.json, other than one that is only there because skerry was installed with npm. */

@@ -20,7 +20,7 @@ import { type ComposeService, readComposeServices } from '../stack/compose-servi
 import { containerPart } from '../stack/containers.ts';
 import { fromFolder, mentions, type StackPart, variablesWhere, within } from '../stack/member.ts';
 import { nodeCommand } from '../stack/signs.ts';
-import { isNodePackage } from './languages.ts';
+import { isNodePackage, languageOfManifest } from './languages.ts';
 import { cannotBeApplication, runsOnLinux } from './linux-program.ts';
 import { asScript, targetsIn } from './makefile.ts';
 import { ProjectPrograms } from './programs.ts';
@@ -78,10 +78,7 @@ const composeFile = /^(docker-)?compose([.-](?!override)[\w.-]+)?\.ya?ml$|[.-]co
 const filesLike = (name: RegExp): string[] => filesNamed(name, ownFolders(folderDepthMax));
 
 export const isPackage = (folder: string): boolean =>
-  isNodePackage(folder) ||
-  ['go.mod', 'Cargo.toml', 'pyproject.toml', 'requirements.txt', 'pom.xml'].some((manifest) =>
-    isFile(joinPath(folder, manifest)),
-  );
+  isNodePackage(folder) || languageOfManifest(folder) !== undefined;
 
 /** The packages inside the working directory that may hold its cluster, because they or the whole project speak of one. */
 export const clusterFolders = (): string[] =>

@@ -299,11 +299,14 @@ export const laterLines = [
 ];
 
 const leaseTask = `# ${blankMark}: write after how long a lock expires, as in lease: 10s. If it never does, write expires: false instead.`;
+const holdHint =
+  '# If holders renew their leases, add a hold that is longer than the lease, as in hold: 15s.';
 
 /** @param workload its `type`, the `run` of its client if it has one, and its options */
 export const clientLines = (workload: WorkloadSettings, grounds: Grounds): string[] => [
   asked(questions.use, grounds),
   ...(workload.lease === blankMark ? [leaseTask] : []),
+  ...('lease' in workload && !('hold' in workload) ? [holdHint] : []),
   ...(grounds === undefined ? [] : [otherTypesLine]),
   `workload: ${inline(workload)}`,
 ];

@@ -32,7 +32,7 @@ describe.each([
   ['go', 'skerry-client/calls.go', 'ctx context.Context'],
   ['rust', 'examples/skerry_client/main.rs', 'cancel: &Cancel'],
   ['python', 'skerry_client.py', 'cancelled'],
-  ['java', 'skerry-client/SkerryClient.java', 'interrupts its thread'],
+  ['java', 'skerry-client/SkerryClient.java', 'skerry interrupts'],
   ['cpp', 'skerry-client/calls.cpp', 'std::stop_token stop'],
 ] as const)('%s', (language, path, cancellation) => {
   test.each([

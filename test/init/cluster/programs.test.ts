@@ -169,6 +169,7 @@ test('the package.json that installs skerry hides neither the nodes nor the lang
   expect(await machinesIn(installed)).toEqual(await machinesIn(files));
   expect(await machinesIn(installed)).toHaveProperty('node2');
   expect(await inFolder(installed, languageOfProject)).toBe('python');
+  expect(await inFolder({ 'pom.xml': '<project/>' }, languageOfProject)).toBe('java');
 });
 
 test('typed commands run as they are, unless they name a binary that has yet to be built', async () => {

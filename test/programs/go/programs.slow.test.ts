@@ -107,7 +107,7 @@ describe.skipIf(!hasGo)(`Go (${withoutGo})`, () => {
   });
 
   test('a missing system call is named with its line, and is no finding', async () => {
-    const { out, error } = await skerry('run', habit('pipe'), '--seed', '1');
+    const { out, error } = await skerry('run', habit('pipe'), '--seeds', '10');
     expect(out + error).toMatch(/a needs os\.Pipe, which skerry does not simulate; .*habits\/main\.go:\d+/s);
     expect(out).not.toContain('✗');
   });
@@ -165,7 +165,7 @@ describe.skipIf(!hasGo)(`Go (${withoutGo})`, () => {
     expect(machines.node2).toEqual({ run: './store', args: ['-address', nodes[1], '-nodes', nodes.join()] });
     expect(workload.requests.put.refused).toEqual({ status: 503, text: 'not the leader' });
 
-    const brief = ['--set', 'duration=1s', '--set', 'recovery=1s'];
+    const brief = ['--set', 'duration=1s', '--set', 'recovery=1s', '--set', 'checks=[linearizable]'];
     const file = failureIn((await reported('run', '--bail', '--no-shrink', ...brief)).report);
     const { program } = JSON.parse(readFileSync(join(folder, file), 'utf8'));
     expect(program.builds).toEqual({
@@ -208,6 +208,8 @@ describe.skipIf(!hasGo)(`Go (${withoutGo})`, () => {
       'duration=1s',
       '--set',
       'workload.keys=3',
+      '--set',
+      'checks=[linearizable]',
     ];
     const unfilled = await skerry('run', scenario, ...brief);
     expect([unfilled.code, unfilled.out]).toEqual([2, expect.stringMatching(/panic: TODO.*calls\.go:\d+/s)]);

@@ -48,8 +48,11 @@ const fileCalls =
   'open close write fsync stat lstat fstat mkdir rmdir unlink rename link symlink readlink truncate ftruncate chmod fchmod chown fchown lchown utimes'.split(
     ' ',
   );
-/** Programs often try a missing call and go on. One that gives up within this time is taken to have needed it, whatever it says. */
-const atOnceMs = 1;
+/**
+ * Programs often try a missing call and go on. One that gives up within this time is taken to have needed it, whatever it says.
+ * That allows for the longest stall at a lock, which is `stallMsMax` in `overlay/runtime.go`.
+ */
+const atOnceMs = 5;
 /** Go takes a monotonic time of zero for none. */
 const uptimeNs = 1e9;
 /** Go's scheduler reads the clock all the time, and `overlay/runtime.go` puts a busy goroutine to sleep long before this many reads. */
