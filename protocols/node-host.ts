@@ -56,10 +56,13 @@ export type { NodeHost };
  * program with `run`.
  *
  * @example
+ * import { defaultsOf, nodeHost } from 'skerry/node';
+ * import { raft } from 'skerry/protocols/raft';
+ *
  * const peers = { n1: '10.0.0.1:7000', n2: '10.0.0.2:7000', n3: '10.0.0.3:7000' };
  * const node = await nodeHost({ id: 'n1', listen: { port: 7000 }, peers, folder: './data' });
  * process.on('SIGTERM', () => node.stop());
- * await node.run(program);
+ * await node.run(raft.roles.node.program(defaultsOf(raft.options)));
  *
  * @throws TypeError if an address in `peers` is invalid, the secret is too short, or the TLS certificate is missing.
  * @throws Error if the system reports that the port is in use or the folder cannot be created.

@@ -2,9 +2,12 @@
  * `skerry/check` checks histories recorded from any system. The module is small and does not load the simulator.
  *
  * @example
+ * import { readFile } from 'node:fs/promises';
+ * import { checkers, readHistory } from 'skerry/check';
+ *
  * const { operations } = readHistory(await readFile('history.jsonl', 'utf8'));
  * const result = checkers.get('kv')!.judge(operations);
- * if (result.verdict === 'failed') console.log(result.violations[0].message);
+ * if (result.verdict === 'failed') console.log(result.violations[0]?.message);
  *
  * @module skerry/check
  */

@@ -141,7 +141,7 @@ describe.each(supported)('with the workload $name', (workload) => {
     const errors: unknown[] = [];
     const everything = {
       ...catalogue,
-      checks: new Map(fitting.map((check) => [check.name, harmless(check, errors)])),
+      checks: new Map(checks.map((check) => [check.name, harmless(check, errors)])),
     };
     const parsed = parseScenario(
       text(protocol.name, `${lines(fitting.map(({ name }) => name))}\nfaults: []`),

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { exitCodes } from '../../../sim/cli/exit.ts';
 import { workplace } from '../../cli/skerry.ts';
-import { canRunExecutables, canTrapCpuid, withoutExecutables } from './executables.ts';
+import { canRunExecutables, withoutExecutables } from './executables.ts';
 
 const { folder, write, start } = workplace();
 
@@ -97,7 +97,7 @@ describe.skipIf(!canRunExecutables)(`the files of executables (${withoutExecutab
     expect(existsSync(join(cwd, 'escaped'))).toBe(false);
   });
 
-  test.skipIf(!canTrapCpuid)('are found not to be deterministic by a sweep of several seeds', async () => {
+  test('are found not to be deterministic by a sweep of several seeds', async () => {
     const skerry = project('dice', 'exec ./dice');
     const source = `int main() { unsigned value; asm volatile("rdrand %0" : "=r"(value)); write(1, &value, 4); pause(); }`;
     write('dice/dice.c', `#include <unistd.h>\n${source}`);

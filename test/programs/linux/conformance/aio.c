@@ -1,5 +1,6 @@
 #include "show.h"
 #include <linux/aio_abi.h>
+#include <pthread.h>
 #include <sys/eventfd.h>
 
 static aio_context_t context;
