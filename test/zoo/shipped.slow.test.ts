@@ -3,13 +3,16 @@ import { expect, test } from 'vitest';
 import { exitCodes } from '../../sim/cli/exit.ts';
 import { builtInScenarios } from '../../sim/sweep/load/scenario-files.ts';
 import { workplace } from '../cli/skerry.ts';
+import { isRelease } from '../release.ts';
 
 const { skerry } = workplace();
 
 // Those that need other people's packages or servers are run in `test/packages`.
 const names = (await builtInScenarios())
   .map(({ name }) => name)
-  .filter((name) => !name.startsWith('packages/'));
+  .filter((name) => !name.startsWith('packages/'))
+  // `known-bad.ts` already judges the pinned seed of each of these.
+  .filter((name, index) => isRelease || !name.startsWith('zoo/') || index % 12 === 0);
 
 test.each(names)('%s', async (name) => {
   // The scenarios take turns with the strategies. A single short run may show too little, and only a count of seeds lets the sweep go on then.

@@ -6,6 +6,7 @@ import { firstDifference, planOf } from '../../../../sim/engine/run/plan.ts';
 import { shrink } from '../../../../sim/engine/search/shrink/shrink.ts';
 import { singleFaultTable } from '../../../../sim/engine/search/strategies/single-faults/table.ts';
 import type { ScenarioValue } from '../../../../sim/main.ts';
+import { isRelease } from '../../../release.ts';
 import { check } from '../../../results.ts';
 import { fixture, onlyFaults, phaseOf, resultOf, store } from './phase.ts';
 
@@ -34,7 +35,13 @@ test('every fault of the table is tried, and the plan of each run repeats it', a
     const { loaded, play, run } = await phaseOf(system, 'full');
     const outcomes = await play();
     expect(outcomes.at(-1)).toMatchObject({ verdict: 'passed', violations: [] });
-    for (const outcome of outcomes)
+    const kinds = new Set<string>();
+    const addsKind = (outcome: Outcome) => {
+      const before = kinds.size;
+      for (const kind of faultsIn(triedIn([outcome]))) kinds.add(kind);
+      return kinds.size > before;
+    };
+    for (const outcome of outcomes.filter((each) => isRelease || addsKind(each)))
       expect(
         firstDifference(outcome, await run(outcome.seed, planOf(loaded.scenario, outcome))),
         outcome.seed,
