@@ -146,11 +146,15 @@ function diskLossTexts({ storage, changesLost, namesLost = [], writesLost }: Tra
     ...(name === undefined ? [] : [`lost the unsynced ${nameChangeText(name)}`]),
     ...(writes === 0
       ? []
-      : [
-          `lost ${counted(writes, 'unsynced write')}${onDisk?.length ? ` to ${filesText(onDisk.map(({ file }) => file))}` : ''}`,
-        ]),
+      : [lostWritesText(writes, onDisk?.map(({ file }) => file) ?? [], storage === 'torn')]),
     ...(inMemory.length === 0 ? [] : [`lost ${inMemoryText(inMemory.map(({ file }) => file))}`]),
   ];
+}
+
+/** @param isTorn whether each sector of a write has survived or been lost by itself */
+function lostWritesText(count: number, files: readonly string[], isTorn: boolean): string {
+  const place = files.length > 0 ? ` to ${filesText(files)}` : '';
+  return `lost ${isTorn ? `${counted(count, 'sector')} of its unsynced writes` : counted(count, 'unsynced write')}${place}`;
 }
 
 function nameChangeText({ kind, name, to }: NonNullable<TraceEventOf<'kill'>['namesLost']>[number]): string {

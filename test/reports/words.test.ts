@@ -209,7 +209,7 @@ describe('steps of a counterexample', () => {
         namesLost: [{ kind: 'create', name: 'index' }],
         writesLost: [{ file: 'log', count: 2 }],
       },
-      'n1 was killed by a power failure, lost the unsynced creation of index and lost 2 unsynced writes to log',
+      'n1 was killed by a power failure, lost the unsynced creation of index and lost 2 sectors of its unsynced writes to log',
     ],
     [
       { ...position, type: 'kill', host: 'n1', incarnation: 1, storage: 'wipe', changesLost: 0 },

@@ -114,16 +114,18 @@ export class Interview {
   }
 
   async #askForCommands(): Promise<ClusterStart> {
-    const { nodes = [] } = this.#start ?? this.#guesses[0] ?? {};
+    const { nodes: earlier = [] } = this.#start ?? this.#guesses[0] ?? {};
     const { program } = loneProgram(undefined);
     const count = await this.#prompts.line(
       'How many nodes are there?',
-      String(nodes.length || 3),
+      String(earlier.length || 3),
       (answer) => (/^[1-9]$/.test(answer) ? undefined : `Write a number from 1 to ${nodesMax}.`),
     );
+    // With another number of nodes, the names may belong to other commands.
+    const nodes = earlier.length === Number(count) ? earlier : [];
     const commands: string[] = [];
     for (let at = 0; at < Number(count); at += 1) {
-      const known = nodes[at] ?? (at === 0 ? program : undefined);
+      const known = earlier[at] ?? (at === 0 ? program : undefined);
       commands.push(
         await this.#prompts.line(
           `Which command starts ${nodes[at]?.name ?? `node${at + 1}`}?${at === 0 ? ' It may reach the others on localhost, or by their names.' : ''}`,

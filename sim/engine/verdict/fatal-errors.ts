@@ -1,6 +1,6 @@
 /** The wording with which reports describe an error that has ended a program. */
 
-/** The name of the error for an executable that has exited with an error status, or was ended by a signal. */
+/** The name of the error for a process that has exited with an error status, or was ended by a signal. */
 export const processEndName = 'process failure';
 
 /** Whether an error is one that nobody is meant to catch. The names of such errors are plain words, as in `panic: …`. */

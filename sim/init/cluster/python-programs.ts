@@ -42,7 +42,8 @@ export class PythonPrograms implements LinuxPrograms {
     const [command = '', ...rest] = /^(uv|poetry|pipenv|pdm) run /.test(line.join(' '))
       ? line.slice(2)
       : line;
-    if (command.endsWith('.py')) return this.programOf(['python3', command, ...rest], folder);
+    // A line that begins with the bare name of a script is more often part of a list of files than a command.
+    if (/^\.{0,2}\/.*\.py$/.test(command)) return this.programOf(['python3', command, ...rest], folder);
     if (applicationServer.test(command)) return this.programOf(['python3', '-m', command, ...rest], folder);
     if (!interpreter.test(basename(command))) return undefined;
     const at = rest.findIndex((word) => !/^-[uBO]+$/.test(word));

@@ -22,7 +22,7 @@ export const questions = {
   nodes: 'How do the nodes start?',
   use: 'How do clients use them?',
   promise: 'What do they promise?',
-  crashes: 'Must that hold when nodes crash and restart?',
+  crashes: 'Must that hold when nodes crash and restart, even after a power failure?',
 } as const;
 
 /** The workloads for which `skerry init` writes a client, with what clients do in each. */

@@ -96,6 +96,10 @@ describe('Rust', () => {
 describe('Python', () => {
   const project = { 'node.py': '', 'client.py': '', 'app.py': '', 'src/kv/__main__.py': '' };
 
+  test('a list of files starts no node', async () => {
+    expect(await machinesIn({ ...project, ...readme('node.py   serves on port') })).toBeUndefined();
+  });
+
   test.each([
     ['python3 -u node.py', { run: 'python3 node.py' }],
     ['./node.py', { run: 'python3 node.py' }],

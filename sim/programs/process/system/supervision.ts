@@ -1,5 +1,6 @@
 /** What the end of a process means for its machine, and how signals reach it. */
 
+import { processEndName } from '../../../engine/verdict/fatal-errors.ts';
 import type { ProcessHost } from '../../../engine/world/programs/process-host.ts';
 import { tidyStack } from '../../../sandbox/guards/nondeterminism.ts';
 import type { EventLoop } from '../loop/event-loop.ts';
@@ -164,6 +165,7 @@ export class Supervision implements Ending {
         streams.map((stream) => output[stream]),
       );
     if (this.#handOver({ status, error: uncaught })) return;
+    decision.name = processEndName;
     decision.message += ', and nothing restarts it';
     if (isFailure) {
       this.#noteEnding(uncaught, { exitStatus: status, decision });
