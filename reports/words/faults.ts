@@ -123,7 +123,7 @@ export function faultBegan({ fault, hosts, forUs }: FaultFacts): string {
     case 'dns':
       return `${names} could not resolve ${fault.odds[0] < fault.odds[1] ? 'some' : 'any'} names`;
     case 'members':
-      return `the operator began to ${changeText(fault, names)}`;
+      return `the operator was asked to ${changeText(fault, names)}`;
     case 'chore':
       return `the operator asked for ${fault.name ?? 'a chore'} on ${names}`;
     case 'client':

@@ -92,8 +92,10 @@ export function triedText({ scenario, sweep: { outcomes } }: Result): string {
     outcomes.some((outcome) => outcome[side]?.includes(kind));
   const sideOf = (kind: FaultKind) =>
     hasHit('clientFaults', kind) && !hasHit('serverFaults', kind) ? ' of clients' : '';
+  const names =
+    uncancelledText(outcomes) === '' ? faultNames : { ...faultNames, client: 'clients that close' };
   const namesOf = (isWanted: (kind: FaultKind) => boolean) =>
-    Object.entries(faultNames).flatMap(([kind, name]) =>
+    Object.entries(names).flatMap(([kind, name]) =>
       isWanted(kind as FaultKind) ? name + sideOf(kind as FaultKind) : [],
     );
   const tried = namesOf((kind) => (faults.get(kind)?.count ?? 0) > 0);

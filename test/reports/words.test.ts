@@ -154,7 +154,7 @@ const faults: readonly (readonly [Fault, readonly string[], string, string])[] =
   [
     { kind: 'members', change: 'add', servers: ['n4'] },
     ['n4'],
-    'the operator began to add n4',
+    'the operator was asked to add n4',
     'the operator stopped changing the members',
   ],
 ];

@@ -355,7 +355,7 @@ export const assumedFaultLines = (type: ClientType | undefined, durability: Dura
   ...(type === undefined || type === 'kv' ? [] : [`# ${questions.promise} ${promises[type]}`]),
   ...(durability === 'kept'
     ? faultLines(true, `if not, write ${gentleFaults}`)
-    : faultLines(false, `${withoutCrashes[durability]}. If so, write nemesis: {}`)),
+    : faultLines(false, `${withoutCrashes[durability]}. If it must, write nemesis: {}`)),
 ];
 
 /** Whether a paragraph is still as it was assumed, so that nothing is lost if it is replaced. */

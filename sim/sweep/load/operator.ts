@@ -32,6 +32,12 @@ export async function withOperator(
   let joined = module;
   async function load(task: string, text: string): Promise<Perform> {
     const request = requestIn(text);
+    const [unknown] = /\{[^{}]*\}/.exec(request?.url ?? '') ?? [];
+    if (unknown !== undefined) {
+      const hint = 'write {machine} for the server concerned, and {leader} for the member to ask';
+      const message = `${unknown} is no placeholder`;
+      throw new EntryError(text, { path: ['operator', task], code: 'syntax', message, hint });
+    }
     if (request !== undefined) return (host) => send(request, host);
     if (looksLikeRequest(text)) {
       const hint = `write the whole URL, as in ${text.split(' ')[0]} http://{leader}:8080/members/{machine}`;

@@ -82,6 +82,13 @@ test('a server that is replaced starts with an empty disk, and may exit only whi
   });
 });
 
+test('a leader that nobody could replace is never removed', async () => {
+  const removalsWith = async (leader: string) =>
+    (await run({ ...raft(), study: { leader }, faults: [{ at: '4s', members: { remove: ['n3'] } }] })).faults
+      .members ?? 0;
+  expect([await removalsWith('n3'), await removalsWith('n1')]).toEqual([0, 1]);
+});
+
 test('a change that the cluster never confirms is a finding', async () => {
   const operator = { ...tasks, add: 'PUT http://{leader}:81/members/{machine}' };
   const { violations } = await run({
@@ -119,10 +126,11 @@ describe('the trial', () => {
     });
   });
 
-  test('is not needed to reject a request without a host', async () => {
-    await expect(run(raft(undefined, { snapshot: 'POST /snapshot' }))).rejects.toThrow(
-      'does not say where it goes',
-    );
+  test.each([
+    ['POST /snapshot', 'does not say where it goes'],
+    ['POST http://{leader}/snapshot/{member}', '{member} is no placeholder'],
+  ])('is not needed to reject %s', async (snapshot, message) => {
+    await expect(run(raft(undefined, { snapshot }))).rejects.toThrow(message);
   });
 
   test('blames the scenario if a server does not stay up after it has been added again', async () => {

@@ -36,6 +36,11 @@ function forget(known: ReadonlySet<string>, name: string): void {
   onTestFinished(() => void (known as Set<string>).add(name));
 }
 
+test('an exit that needs nothing missing is reported as one, and not as an uncaught error', async () => {
+  const { violations } = await outcomeOf('setTimeout(() => process.exit(3), 10);');
+  expect(violations[0]!.message).toContain('went down: the process exited with status 3');
+});
+
 test.each([
   ['does not catch the error', 'os.hostname();'],
   ['catches the error and goes on', 'try { os.hostname(); } catch {}'],

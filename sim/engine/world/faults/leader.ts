@@ -39,6 +39,11 @@ export class LeaderGuess {
     return machines[counts.indexOf(Math.max(1, ...counts))];
   }
 
+  /** Whether this machine always leads, so that the cluster cannot do without it. */
+  isFixed({ id }: Machine): boolean {
+    return id === this.#leadership;
+  }
+
   #note({ from, to }: Packet, actor: number): void {
     const world = this.#world;
     const areServers = from !== to && world.isServer(from) && world.isServer(to);

@@ -1,6 +1,6 @@
 /**
  * The fault `members` in a cluster of programs. Such a cluster has no spare servers, since each program is configured with its peers.
- * So one member at a time is removed, and may then be added again.
+ * So one member at a time is removed, and may then be added again. A leader that nobody could replace always stays.
  */
 import type { Machine } from '../machines/machine.ts';
 import type { Operator } from '../machines/operator.ts';
@@ -46,7 +46,8 @@ function toRemove(
       replicas.filter((other) => other !== server),
       context.shared.down,
     );
+  const removable = replicas.filter((server) => !context.shared.leader.isFixed(server));
   return context
-    .choose(targets, replicas)
-    .find((server) => replicas.includes(server) && leavesMajority(server));
+    .choose(targets, removable)
+    .find((server) => removable.includes(server) && leavesMajority(server));
 }
