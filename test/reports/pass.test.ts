@@ -88,6 +88,11 @@ test('faults that only hit clients are not taken for those of servers', () => {
   expect(linesOf([{ clientFaults: ['kill'] }])[1]).toContain('Tried crashes of clients.');
 });
 
+test('clients that cannot cancel are only said to have closed', () => {
+  const singleFaults = { cannotCancel: true, tried: [] } as unknown as Outcome['singleFaults'];
+  expect(linesOf([{ faults: { client: 1 }, singleFaults }])[1]).toContain('Tried clients that close');
+});
+
 test('a narrow terminal breaks neither a word nor the figures', () => {
   const lines = linesOf([{}], { ...plainStyle, columns: 44 });
   expect(lines.filter((line) => line.length > 44)).toEqual([]);
