@@ -82,6 +82,16 @@ test('a server that is replaced starts with an empty disk, and may exit only whi
   });
 });
 
+test.each([
+  [3, []],
+  [1000, ['no-uncaught-error']],
+])('a new member that gives up %d times is started again, but only for a while', async (FAILURES, checks) => {
+  const rejoin = { run: fixture('fixtures/impatient-newcomer'), env: { JOIN: 1, FAILURES } };
+  const faults = [{ at: '4s', members: { replace: ['n3'] } }];
+  const { violations } = await run({ ...raft({ rejoin }), duration: '30s', faults });
+  expect(violations.map(({ check }) => check)).toEqual(checks);
+});
+
 test('a leader that nobody could replace is never removed', async () => {
   const removalsWith = async (leader: string) =>
     (await run({ ...raft(), study: { leader }, faults: [{ at: '4s', members: { remove: ['n3'] } }] })).faults

@@ -5,7 +5,7 @@ import type { Operator, OperatorOrder } from '../../world/machines/operator.ts';
 import type { Clients } from './clients.ts';
 
 const [stepUs, taskUsMax] = [100_000, 60_000_000];
-/** A server that has been added again must still be running after this time. It outlasts the operator's patience with an early start. */
+/** A server that has been added again must still be running after this time. It outlasts the operator's patience with a new member. */
 const stayUs = 15_000_000;
 const outputLinesMax = 6;
 

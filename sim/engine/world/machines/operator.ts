@@ -48,7 +48,7 @@ const [pauseMsMin, pauseMsMax] = [100, 4000];
 const attemptMsMax = 30_000;
 /** Some clusters must know of a member before it starts, and others only confirm it once it runs. So it starts this long into an attempt. */
 const joinMs = 1000;
-/** A process that has started too early may still exit because of that for so long after it has been added. It is then started again. */
+/** A server that has been added counts as joined once it has stayed up for this long, or there has been no fault for this long. */
 const joinedUs = 10_000_000;
 
 export class Operator {
@@ -66,8 +66,8 @@ export class Operator {
   #mayFail = false;
   /** When the latest removal was confirmed, if an attempt at it had failed. That request may still be on its way. */
   #doubtfulRemovalUs: number | undefined;
-  /** The server that was added last, if it was running by then: with the number of that boot, and the end of `joinedUs`. */
-  #earlyStart: { readonly server: HostId; readonly boots: number; readonly untilUs: number } | undefined;
+  /** The server that has been added, until it has joined. */
+  #newcomer: { readonly server: Machine } | undefined;
 
   constructor(setting: OperatorSetting) {
     this.#setting = setting;
@@ -103,12 +103,7 @@ export class Operator {
 
   /** Whether it is no bug if the program of this server exits with an error now. A crash always is one. */
   mayExit(server: HostId): boolean {
-    const early = this.#earlyStart;
-    const machine = early?.server === server ? this.#machineOf(server) : undefined;
-    return (
-      this.isOutside(server) ||
-      (machine !== undefined && machine.boots === early!.boots && machine.world.nowUs <= early!.untilUs)
-    );
+    return this.isOutside(server) || this.#newcomer?.server.id === server;
   }
 
   /** A change of the members is repeated until it succeeds. A chore is given up once each member has been asked. */
@@ -210,20 +205,30 @@ export class Operator {
 
   #confirm(order: OperatorOrder): void {
     const machine = this.#machineOf(order.server);
-    const { world, boots } = machine;
+    const { world } = machine;
     this.#members = this.#after(this.#members, order);
     this.#orders.shift();
     order.isDone = true;
     if (order.task === 'remove' && order.attempts > 1) this.#doubtfulRemovalUs = world.nowUs;
-    if (order.task !== 'add' || !machine.up) return;
-    const untilUs = world.nowUs + joinedUs;
-    this.#earlyStart = { server: order.server, boots, untilUs };
+    if (order.task === 'add') this.#helpToJoin(machine);
+  }
+
+  /** A new member may give up if it has started too early, or has asked a server that does not know of it yet. It is then started again. */
+  #helpToJoin(server: Machine): void {
+    const { world } = server;
+    const newcomer = { server };
+    this.#newcomer = newcomer;
+    let [boots, upSinceUs, calmSinceUs] = [server.boots, world.nowUs, world.nowUs];
     const watch = () => {
-      if (machine.boots !== boots || this.isOutside(machine.id)) return;
-      this.#start(machine);
-      if (world.nowUs <= untilUs) world.at(world.nowUs + 1000 * joinMs, watch);
+      if (this.#newcomer !== newcomer) return;
+      if (!server.up || server.boots !== boots) [boots, upSinceUs] = [server.boots, world.nowUs];
+      if (!this.#setting.haveFaultsEnded(world.nowUs)) calmSinceUs = world.nowUs;
+      const isMember = !this.isOutside(server.id);
+      if (isMember) this.#start(server);
+      if (!isMember || world.nowUs - Math.min(upSinceUs, calmSinceUs) >= joinedUs) this.#newcomer = undefined;
+      else world.at(world.nowUs + 1000 * joinMs, watch);
     };
-    watch();
+    world.at(world.nowUs + 1000 * joinMs, watch);
   }
 
   #start(server: Machine): void {
