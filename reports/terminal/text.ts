@@ -458,7 +458,7 @@ function adviceForLongRun({ scenario, sweep }: Result, seed: string): string {
   if (protocolsOf(scenario.machines).some(isMaelstromNode))
     return 'For shorter runs, lower --rate, --time-limit or --node-count';
   return sweep.outcomes.length === 0 && isClusterOfPrograms(scenario)
-    ? 'That includes the study of the cluster. Both can take minutes if its programs are slow to start, or busy while idle, so allow more time'
+    ? 'The study of a cluster and its first seed can take minutes if its programs are slow to start, or busy while idle, so allow more time'
     : `To see what keeps it busy, run it with --seed ${seed} --set limits.events=20000`;
 }
 

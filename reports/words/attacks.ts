@@ -52,7 +52,7 @@ export function noFailoverLines(outcomes: readonly Attacked[], stated?: Scenario
   return leader === stated?.leader
     ? []
     : [
-        `Nobody took over from ${leader}, so no failover was tested. If another server should, check that your client uses the address that it is given. If none should, add study: { leader: ${leader} }`,
+        `Nobody took over from ${leader}, so no failover was tested. If another server should have taken over, check that your client uses the address that it is given. Otherwise add study: { leader: ${leader} }`,
       ];
 }
 

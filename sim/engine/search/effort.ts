@@ -15,14 +15,14 @@ export const effortDefault = 2_000_000;
 const runEvents = 300;
 /** An event of an ordinary program takes about as long as this many events of a protocol. */
 const programWeight = 10;
-/** The same for a system call of an executable. One event may have a thousand of those. */
+/** A system call of an executable takes about as long as this many events of a protocol. One event may have a thousand calls. */
 const systemCallWeight = 1.5;
 /** A run that hangs takes seconds of real time, however few events it has. It counts as this many, so that an effort allows twenty. */
 const abortedRunEvents = 100_000;
 /** Rounding keeps the last batch from being a few seeds, during which most workers would be idle. */
 const seedsStep = 20;
 
-/** The usual number of seeds may take so many times the effort. A system that needs more than that gets fewer seeds. */
+/** The usual number of seeds may take this many times the effort. A system that needs more than that gets fewer seeds. */
 const usualSeedsFactor = 8;
 const seedsMin = 4;
 
@@ -56,7 +56,7 @@ export function affordableSeeds(
   all: readonly RunCost[],
 ): readonly string[] {
   const bySeed = new Map(all.map((run) => [run.seed, run]));
-  // A saved failure may have run out of turn, and must not change the choice.
+  // A saved failure may have run out of turn, so only the seeds before the first gap count.
   const next = seeds.findIndex((seed) => !bySeed.has(seed));
   if (next < 0) return seeds;
   const sample =

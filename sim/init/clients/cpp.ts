@@ -1,4 +1,4 @@
-/** The client in C++20: one file to compile, which includes its runtime. */
+/** The client in C++23: one file to compile, which includes its runtime. */
 import { shellWord } from '../../platform/shell.ts';
 import { isFolder } from '../../programs/commands/files.ts';
 import { type ClientSyntax, functionsOf, headingOf, settingsOf } from './blanks.ts';

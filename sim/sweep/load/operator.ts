@@ -32,10 +32,10 @@ export async function withOperator(
   let joined = module;
   async function load(task: string, text: string): Promise<Perform> {
     const request = requestIn(text);
-    const [unknown] = /\{[^{}]*\}/.exec(request?.url ?? '') ?? [];
+    const [unknown] = /\{[a-z]\w*\}/i.exec(request ? text : '') ?? [];
     if (unknown !== undefined) {
       const hint = 'write {machine} for the server concerned, and {leader} for the member to ask';
-      const message = `${unknown} is no placeholder`;
+      const message = `${unknown} is not a placeholder`;
       throw new EntryError(text, { path: ['operator', task], code: 'syntax', message, hint });
     }
     if (request !== undefined) return (host) => send(request, host);

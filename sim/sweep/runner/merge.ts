@@ -11,6 +11,7 @@ import {
   storedSweeps,
 } from '../../../reports/index.ts';
 import { catalogue as builtIn } from '../../../scenarios/catalogue.ts';
+import { same } from '../../check/plain.ts';
 import {
   type Catalogue,
   judgeSweep,
@@ -172,11 +173,20 @@ class MergedSweep {
     const { value: scenario, ...origin } = first!;
     const asked = distinct(sweeps.flatMap((sweep) => sweep.origin!.asked));
     const choices = distinct(asked.map(({ seeds }) => seeds));
+    const hasFinishedAlone = (choice: (typeof choices)[number]) =>
+      sweeps.some(
+        ({ stopped, origin }) =>
+          stopped === undefined &&
+          origin!.asked.some(({ shard, seeds }) => shard === undefined && same(seeds, choice)),
+      );
     const expected = new Set(
       choices.flatMap((choice) => {
         const seeds = seedsOf(choice, scenario);
         // In a sweep with an effort, single faults have come on top of these seeds, for as long as the effort allowed.
-        if (hasSingleFaultPhase(scenario) && seeds.every((seed) => this.#outcomes.has(seed))) return seeds;
+        // If they were costly, it has also left some of them out.
+        const run = seeds.filter((seed) => this.#outcomes.has(seed));
+        if (hasSingleFaultPhase(scenario) && (run.length === seeds.length || hasFinishedAlone(choice)))
+          return run;
         return dueSeeds(
           { scenario, catalogue },
           { seeds, whole: choice.kind === 'one' ? undefined : { seeds } },

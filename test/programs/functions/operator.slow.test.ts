@@ -88,7 +88,7 @@ test.each([
 ])('a new member that gives up %d times is started again, but only for a while', async (FAILURES, checks) => {
   const rejoin = { run: fixture('fixtures/impatient-newcomer'), env: { JOIN: 1, FAILURES } };
   const faults = [{ at: '4s', members: { replace: ['n3'] } }];
-  const { violations } = await run({ ...raft({ rejoin }), duration: '30s', faults });
+  const { violations } = await run({ ...raft({ rejoin }), duration: '6s', recovery: '1s', faults });
   expect(violations.map(({ check }) => check)).toEqual(checks);
 });
 
@@ -138,7 +138,7 @@ describe('the trial', () => {
 
   test.each([
     ['POST /snapshot', 'does not say where it goes'],
-    ['POST http://{leader}/snapshot/{member}', '{member} is no placeholder'],
+    ['POST http://{leader}/snapshot/{member}', '{member} is not a placeholder'],
   ])('is not needed to reject %s', async (snapshot, message) => {
     await expect(run(raft(undefined, { snapshot }))).rejects.toThrow(message);
   });

@@ -48,6 +48,6 @@ function toRemove(
     );
   const removable = replicas.filter((server) => !context.shared.leader.isFixed(server));
   return context
-    .choose(targets, removable)
+    .choose(targets, targets === 'leader' ? replicas : removable)
     .find((server) => removable.includes(server) && leavesMajority(server));
 }

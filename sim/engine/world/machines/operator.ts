@@ -66,8 +66,8 @@ export class Operator {
   #mayFail = false;
   /** When the latest removal was confirmed, if an attempt at it had failed. That request may still be on its way. */
   #doubtfulRemovalUs: number | undefined;
-  /** The server that has been added, until it has joined. */
-  #newcomer: { readonly server: Machine } | undefined;
+  /** The servers that have been added, until they have joined. */
+  readonly #newcomers = new Map<HostId, { hasBeenDown: boolean }>();
 
   constructor(setting: OperatorSetting) {
     this.#setting = setting;
@@ -103,7 +103,7 @@ export class Operator {
 
   /** Whether it is no bug if the program of this server exits with an error now. A crash always is one. */
   mayExit(server: HostId): boolean {
-    return this.isOutside(server) || this.#newcomer?.server.id === server;
+    return this.isOutside(server) || this.#newcomers.has(server);
   }
 
   /** A change of the members is repeated until it succeeds. A chore is given up once each member has been asked. */
@@ -125,9 +125,13 @@ export class Operator {
    */
   stop(isAllHealed: boolean): void {
     this.#mayFail = !isAllHealed;
-    // Checks only see what it exposes in one of its turns.
-    if (!this.isIdle) this.#host?.clock.after(0, () => {});
+    if (!this.isIdle || this.#newcomers.size > 0) this.#showView();
     this.#orders = this.#orders.filter(({ attempts }) => attempts > 0);
+  }
+
+  /** Checks only see what the operator exposes in one of its turns. */
+  #showView(): void {
+    this.#host?.clock.after(0, () => {});
   }
 
   /** The program of its machine. */
@@ -140,9 +144,16 @@ export class Operator {
 
   get #view(): OperatorView {
     const { task: change, server } = this.#orders[0] ?? {};
-    const isChanging = this.possible.length > 1;
-    if (isChanging && this.#mayFail) return { unconfirmed: null };
-    return { unconfirmed: isChanging ? [{ change: change!, server: server! }] : [], startsServers: true };
+    const unconfirmed = [
+      ...(this.possible.length > 1 ? [{ change: change!, server: server! }] : []),
+      // The exits of a newcomer are no findings, so the run must not end while it is still trying.
+      ...[...this.#newcomers].flatMap(([id, { hasBeenDown }]) =>
+        hasBeenDown ? { change: 'add', server: id } : [],
+      ),
+    ];
+    return unconfirmed.length > 0 && this.#mayFail
+      ? { unconfirmed: null }
+      : { unconfirmed, startsServers: true };
   }
 
   async #work(): Promise<void> {
@@ -161,13 +172,18 @@ export class Operator {
 
   /** An old request that arrived after the server had been added again would remove it behind the operator's back. */
   #hasRemovalSettled(): boolean {
-    const [removedUs, { world }] = [this.#doubtfulRemovalUs, this.replicas[0]!];
+    const removedUs = this.#doubtfulRemovalUs;
     if (removedUs === undefined) return true;
-    const senders = [world.find(this.#host!.id)!, ...this.#members.map(({ index }) => index)];
     // One more pause follows, in which such a request can arrive.
-    if (this.#setting.haveFaultsEnded(removedUs) && world.network.retransmitsAtUs(senders) === undefined)
-      this.#doubtfulRemovalUs = undefined;
+    if (this.#isCalm(removedUs)) this.#doubtfulRemovalUs = undefined;
     return false;
+  }
+
+  /** Whether the faults that began until this time have ended, and neither the operator nor a member still has to retransmit anything. */
+  #isCalm(untilUs: number): boolean {
+    const { world } = this.replicas[0]!;
+    const senders = [world.find(this.#host!.id)!, ...this.#members.map(({ index }) => index)];
+    return this.#setting.haveFaultsEnded(untilUs) && world.network.retransmitsAtUs(senders) === undefined;
   }
 
   async #attempt(order: OperatorOrder): Promise<boolean> {
@@ -216,17 +232,21 @@ export class Operator {
   /** A new member may give up if it has started too early, or has asked a server that does not know of it yet. It is then started again. */
   #helpToJoin(server: Machine): void {
     const { world } = server;
-    const newcomer = { server };
-    this.#newcomer = newcomer;
+    const newcomer = { hasBeenDown: false };
+    this.#newcomers.set(server.id, newcomer);
     let [boots, upSinceUs, calmSinceUs] = [server.boots, world.nowUs, world.nowUs];
     const watch = () => {
-      if (this.#newcomer !== newcomer) return;
+      if (this.#newcomers.get(server.id) !== newcomer) return;
+      if (!server.up && !newcomer.hasBeenDown) this.#showView();
+      newcomer.hasBeenDown ||= !server.up;
       if (!server.up || server.boots !== boots) [boots, upSinceUs] = [server.boots, world.nowUs];
-      if (!this.#setting.haveFaultsEnded(world.nowUs)) calmSinceUs = world.nowUs;
+      if (!this.#isCalm(world.nowUs)) calmSinceUs = world.nowUs;
       const isMember = !this.isOutside(server.id);
       if (isMember) this.#start(server);
-      if (!isMember || world.nowUs - Math.min(upSinceUs, calmSinceUs) >= joinedUs) this.#newcomer = undefined;
-      else world.at(world.nowUs + 1000 * joinMs, watch);
+      if (isMember && world.nowUs - Math.min(upSinceUs, calmSinceUs) < joinedUs)
+        return void world.at(world.nowUs + 1000 * joinMs, watch);
+      this.#newcomers.delete(server.id);
+      this.#showView();
     };
     world.at(world.nowUs + 1000 * joinMs, watch);
   }

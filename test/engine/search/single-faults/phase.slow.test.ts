@@ -18,7 +18,7 @@ const other = (name: string) => fileURLToPath(new URL(`../attacks/fixtures/${nam
 
 const triedIn = (outcomes: readonly Outcome[]) => outcomes.flatMap(({ singleFaults }) => singleFaults!.tried);
 const triedOn = async (system: object) => triedIn(await (await phaseOf(system)).play());
-const faultsIn = (tried: readonly string[]) => new Set(tried.map((name) => name.split(' at ')[0]));
+const faultsIn = (tried: readonly string[]) => new Set(tried.map((name) => name.split(' at ')[0]!));
 
 const gateways = (MOVES: string, more: object = {}) => ({
   machines: { db: { run: fixture('database') }, gateway: { run: fixture('gateway'), count: 3 } },
