@@ -48,8 +48,11 @@ const [pauseMsMin, pauseMsMax] = [100, 4000];
 const attemptMsMax = 30_000;
 /** Some clusters must know of a member before it starts, and others only confirm it once it runs. So it starts this long into an attempt. */
 const joinMs = 1000;
-/** A server that has been added counts as joined once it has stayed up for this long, or there has been no fault for this long. */
-const joinedUs = 10_000_000;
+/**
+ * A server that has been added counts as joined once there has been no fault for `calmUs`, or it has stayed up for `upUs`. The latter
+ * is longer, because a server that cannot reach its peers may go through several timeouts before it gives up.
+ */
+const joined = { calmUs: 10_000_000, upUs: 60_000_000 };
 
 export class Operator {
   /** The names of the tasks that change no members. */
@@ -243,7 +246,7 @@ export class Operator {
       if (!this.#isCalm(world.nowUs)) calmSinceUs = world.nowUs;
       const isMember = !this.isOutside(server.id);
       if (isMember) this.#start(server);
-      if (isMember && world.nowUs - Math.min(upSinceUs, calmSinceUs) < joinedUs)
+      if (isMember && world.nowUs < Math.min(upSinceUs + joined.upUs, calmSinceUs + joined.calmUs))
         return void world.at(world.nowUs + 1000 * joinMs, watch);
       this.#newcomers.delete(server.id);
       this.#showView();
