@@ -184,6 +184,7 @@ const layers: readonly Layer[] = [
       'sim/check/collections.ts',
       'sim/check/plain.ts',
       'sim/engine/scenario/called-functions.ts',
+      'sim/engine/verdict/fatal-errors.ts',
       'sim/engine/scenario/signatures.ts',
       'sim/sandbox/guards',
       'sim/sandbox/modules',

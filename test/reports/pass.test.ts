@@ -89,7 +89,14 @@ test('faults that only hit clients are not taken for those of servers', () => {
 });
 
 test('clients that cannot cancel are only said to have closed', () => {
-  const singleFaults = { cannotCancel: true, tried: [] } as unknown as Outcome['singleFaults'];
+  const singleFaults = {
+    cannotCancel: true as const,
+    total: 0,
+    parts: 1,
+    tried: [],
+    missed: [],
+    skipped: [],
+  };
   expect(linesOf([{ faults: { client: 1 }, singleFaults }])[1]).toContain('Tried clients that close');
 });
 

@@ -67,7 +67,7 @@ export const mistakes: Readonly<Record<string, Mistakes>> = {
       ['duration: 0s', '4:11 out-of-range 1us..'],
       ['duration:', '4:10 missing'],
       ['nodes: 0', '4:8 out-of-range 1..'],
-      ['nodes: 1.5', '4:8 invalid-value integer|map'],
+      ['nodes: 1.5', '4:8 invalid-value integer'],
       ['name2: x', '4:1 unknown-key name2→name'],
       ['seeds: [-1]', '4:9 out-of-range 0..'],
       ['seeds: 5', '4:8 invalid-value list'],
