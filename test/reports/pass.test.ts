@@ -93,7 +93,7 @@ test('clients that cannot cancel are only said to have closed', () => {
     cannotCancel: true as const,
     total: 0,
     parts: 1,
-    rounds: 0,
+    rounds: [],
     tried: [],
     missed: [],
     skipped: [],
