@@ -1,0 +1,1 @@
+create table item (key text primary key, value integer not null);

@@ -1,0 +1,4 @@
+dbs:
+  - path: /data/app.db
+    replica:
+      path: /var/backup/app
