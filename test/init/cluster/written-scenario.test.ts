@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest';
+import { clientLines } from '../../../sim/init/cluster/scenario-text.ts';
 import { workloadOfCluster } from '../../../sim/init/cluster/written-scenario.ts';
 import { inProject } from '../projects.ts';
 
@@ -17,4 +18,16 @@ test.each([
   ['protocol: raft', undefined],
 ])('the workload of %j is %s', async (text, expected) => {
   expect(await inProject({}, () => workloadOfCluster(text)?.is)).toBe(expected);
+});
+
+test.each([
+  [{ lease: '10s' }, true],
+  [{ lease: '10s', hold: '15s' }, false],
+  [{ expires: false }, false],
+])('a lock with %j gets the advice about renewed leases: %s', (options, isAdvised) => {
+  expect(
+    clientLines({ type: 'mutex', ...options }, undefined)
+      .join()
+      .includes('add a hold'),
+  ).toBe(isAdvised);
 });

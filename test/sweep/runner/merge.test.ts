@@ -3,8 +3,12 @@ import type { JsonReport, Result } from '../../../reports/index.ts';
 import { buildFinding, judgeSweep, type Outcome, type SeedRequest } from '../../../sim/engine/index.ts';
 import { incidentPath } from '../../../sim/engine/run/settings/incidents.ts';
 import { seedsOf } from '../../../sim/engine/search/seeds.ts';
+import type { ScenarioValue } from '../../../sim/main.ts';
 import { Merger } from '../../../sim/sweep/runner/merge.ts';
+import { loadInput } from '../../../sim/testing/input.ts';
 import { essence, loadedNamed, outcomeOf } from '../../determinism/runs.ts';
+import { outcome } from '../../engine/search/outcomes.ts';
+import { store } from '../../engine/search/single-faults/phase.ts';
 import { jsonReport } from '../../reports/script.ts';
 
 const { name, file, catalogue, ...loaded } = await loadedNamed('faults/kill-lose-unsynced');
@@ -162,4 +166,24 @@ describe('merging', async () => {
   test('reports of another version are refused', () => {
     expect(() => merged(first, { ...second, version: '2.0.0' })).toThrow('different versions of skerry');
   });
+});
+
+test('a costly cluster that could only afford a few seeds lacks none, unless its sweep was stopped', async () => {
+  const cluster = (await loadInput(store() as ScenarioValue, {})).loaded;
+  const few = ['1', '2', '3', '4'].map((seed) => outcome(0, { seed }));
+  const seedsAskedOf = (change: Partial<Result>) => {
+    const result: Result = {
+      sweep: { scenario: cluster.name, file: cluster.file, outcomes: few, ...judgeSweep(cluster, few) },
+      scenario: cluster.scenario,
+      wallMs: 1,
+      seedsAsked: few.length,
+      findings: [],
+      nondeterministic: [],
+      origin: { hash: 'a', program: { hash: 'b', modules: [] }, asked: [{ seeds: range }] },
+      ...change,
+    };
+    return merged(jsonReport({ version: '1.0.0', results: [result], wallMs: 1 })).seedsAsked;
+  };
+  expect(seedsAskedOf({})).toBe(few.length);
+  expect(seedsAskedOf({ stopped: 'budget' })).toBeGreaterThanOrEqual(range.to);
 });
