@@ -193,6 +193,33 @@ test('nodes that are not found leave a blank, and init goes on once that is fill
     workload: { requests: { get: 'GET /kv/{key} -> value' } },
   });
   expect(read()).not.toMatch(/TODO|except/);
+  expect(read()).toContain('How do the nodes start? UNCONFIRMED');
+});
+
+test('the targets and the anchors that the user has written stay', async () => {
+  const { skerry, read } = project('aimed', {
+    'server.js': server!,
+    'skerry.yaml': `recovery: &pause 1s
+machines:
+  node: { run: ./server.js, count: 2, restart: *pause, env: { PORT: '{n+3000}', NODES: '{all localhost:{n+3000}}' } }
+workload: { model: kv, target: [http://node1:3001] }`,
+  });
+  await skerry('init');
+  expect(parse(read()).workload).toMatchObject({
+    target: 'http://node1:3001',
+    requests: { get: 'GET /kv/{key} -> value' },
+  });
+});
+
+test('nodes that do not pass a write on are pointed out, although they have accepted it', async () => {
+  const { skerry } = project('apart', {
+    'server.js': server!,
+    'skerry.yaml': `machines:
+  node: { run: ./server.js, count: 2, env: { PORT: '{n+3000}', NODES: 'localhost:{n+3000}' } }
+workload: { model: kv }`,
+  });
+  const { code, out } = await skerry('init');
+  expect([code, out]).toEqual([2, expect.stringContaining('no other node heard of it')]);
 });
 
 test('a secret that a launcher passes on from its env file stays out of the scenario', async () => {
@@ -447,12 +474,25 @@ test('a commit is asked for its type, and a client that is still blank follows a
   write('skerry.yaml', read().replace('type: TODO', 'type: transfer'));
   await skerry('init');
   expect(read('skerry.client.mjs')).toContain('function transfer');
-  write('skerry.yaml', read().replace('type: transfer', 'type: book'));
+  write('skerry.yaml', read().replace('type: transfer', 'type: txn'));
+  await skerry('init');
+  expect(parse(read()).workload.isolation).toBe('read-committed');
+  write('skerry.yaml', read().replace('type: txn', 'type: book').replace(', isolation: read-committed', ''));
   await skerry('init');
   write('skerry.client.mjs', `// Mine\n${read('skerry.client.mjs')}`);
   write('skerry.yaml', read().replace('type: book', 'type: kv'));
   await skerry('init');
   expect(read('skerry.client.mjs')).toMatch(/Mine.*function book/s);
+});
+
+test("a file of the project that has the name of a client's runtime is left alone", async () => {
+  const { skerry, read } = project('taken', {
+    'skerry.yaml': 'machines: { redis: { service: redis } }\nworkload: { type: kv, run: TODO }',
+    'skerry.runtime.mjs': '// Mine',
+  });
+  const { code, error } = await skerry('init');
+  expect([code, error]).toEqual([64, expect.stringContaining('skerry.runtime.mjs')]);
+  expect(read('skerry.runtime.mjs')).toBe('// Mine');
 });
 
 test('a Compose file that is not used is explained', async () => {

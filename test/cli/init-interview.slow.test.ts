@@ -1,58 +1,23 @@
 /** The questions of `skerry init`, in a real pseudo-terminal. */
-import { spawn, spawnSync } from 'node:child_process';
-import { once } from 'node:events';
-import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { stripVTControlCharacters } from 'node:util';
 import { describe, expect, test } from 'vitest';
 import { parse } from 'yaml';
 import { projectsIn, twoScripts } from './cluster-projects.ts';
-import { main, workplace } from './skerry.ts';
+import {
+  type Answers,
+  clear,
+  down,
+  enter,
+  hasScript,
+  interviewIn,
+  twoRoutes as server,
+  up,
+} from './interview.ts';
+import { workplace } from './skerry.ts';
 
 const place = workplace('built');
 const project = projectsIn(place);
-
-const [enter, up, down, clear] = ['\r', '\x1b[A', '\x1b[B', '\x15'];
-
-/** Runs `skerry init`, and types each answer once the text before it has appeared. */
-async function interview(name: string, answers: readonly (readonly [shown: string, keys: string])[]) {
-  const command = `stty cols 200 rows 50; ${process.execPath} ${main} init`;
-  const child = spawn('script', ['-qec', command, '/dev/null'], {
-    cwd: join(place.folder, name),
-    env: { ...process.env, TERM: 'xterm' },
-  });
-  let [out, seen, next] = ['', 0, 0];
-  child.stdout.on('data', (bytes) => {
-    out += stripVTControlCharacters(String(bytes));
-    const [shown, keys] = answers[next] ?? [];
-    // An open prompt begins with a filled diamond, and ends with a corner.
-    const [open] = /◆[^◇◆]*└/.exec(out.slice(seen)) ?? [];
-    if (open === undefined) return;
-    if (!open.includes(shown!)) return void child.kill();
-    [seen, next] = [out.length, next + 1];
-    child.stdin.write(keys!);
-  });
-  const [code] = await once(child, 'close');
-  expect(next, out).toBe(answers.length);
-  return { code, out, scenario: readFileSync(join(place.folder, name, 'skerry.yaml'), 'utf8') };
-}
-
-/** A write to /kv/ reaches the other node, and one to /local/ does not, although both are answered with 200. */
-const server = `import { createServer } from 'node:http';
-  import { text } from 'node:stream/consumers';
-  const [port, values] = [Number(process.argv[2]), {}];
-  setInterval(() => fetch(\`http://localhost:\${8003 - port}/beat\`).catch(() => {}), 1000);
-  createServer(async (request, response) => {
-    const [, route, key] = request.url.split('/');
-    if (route === 'beat') return response.end();
-    if (route !== 'kv' && route !== 'local') return response.writeHead(404).end();
-    if (request.method === 'GET') return response.writeHead(key in values ? 200 : 404).end(values[key]);
-    const body = (values[key] = await text(request));
-    if (route === 'kv') await fetch(\`http://localhost:\${8003 - port}/local/\${key}\`, { method: 'PUT', body });
-    response.end();
-  }).listen(port);`;
-
-const hasScript = process.platform === 'linux' && spawnSync('script', ['--version']).status === 0;
+const interview = (name: string, answers: Answers) => interviewIn(join(place.folder, name), answers);
 
 describe.skipIf(!hasScript)('in a terminal (needs script from util-linux)', () => {
   test('init asks again if the nodes do not start, and if no other node hears of a write', async () => {
@@ -101,6 +66,46 @@ describe.skipIf(!hasScript)('in a terminal (needs script from util-linux)', () =
     expect([code, parse(scenario).workload]).toEqual([
       2,
       { type: 'txn', run: './skerry.client.mjs', isolation: 'read-committed' },
+    ]);
+  });
+
+  test('a lock must be given a lease, or be said to have none', async () => {
+    project('lock', { 'package.json': twoScripts, 'README.md': '# Raft', 'server.js': server });
+    const { scenario } = await interview('lock', [
+      ['How do the nodes start?', enter],
+      ['How do clients use them?', down + enter],
+      ['does a lock expire', `${enter}n`],
+      ['does a lock expire', `ever${enter}`],
+      ['crash and restart', enter],
+    ]);
+    expect(parse(scenario).workload).toMatchObject({ type: 'mutex', expires: false });
+  });
+
+  test('nodes can be joined by requests', async () => {
+    const joining = server
+      .replace(
+        "if (route === 'beat')",
+        "if (route === 'join') values.joined = 1;\nif (/beat|join/.test(route))",
+      )
+      .replace("if (route === 'kv')", "if (route === 'kv' && values.joined)");
+    project('apart', { 'package.json': twoScripts, 'README.md': '# Raft', 'server.js': joining });
+    const { code, scenario } = await interview('apart', [
+      ['How do the nodes start?', enter],
+      ['How do clients use them?', enter],
+      ['With which requests?', up + up + enter],
+      ['writes a value', `${clear}PUT /kv/{key} {value}${enter}`],
+      ['reads it', `${clear}GET /kv/{key}${enter}`],
+      ['does not seem to replicate', down + enter],
+      ['joins a node', `POST http://a:4001/join${enter}`],
+      ['another one', `POST http://b:4002/join${enter}`],
+      ['another one', enter],
+      ['Is it a cache', enter],
+      ['What do they promise?', enter],
+      ['crash and restart', enter],
+    ]);
+    expect([code, parse(scenario).workload.setup]).toEqual([
+      0,
+      ['POST http://a:4001/join', 'POST http://b:4002/join'],
     ]);
   });
 

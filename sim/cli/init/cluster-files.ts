@@ -15,13 +15,14 @@ import {
   type ClientType,
   clientTypes,
   type Durability,
+  type Grounds,
   isAssumed,
   questions,
   withoutMachineBlank,
 } from '../../init/cluster/scenario-text.ts';
 import { installed, schemaLine } from '../../init/reading/scripts.ts';
 import { joinPath } from '../../platform/paths.ts';
-import { unwritable } from '../../platform/usage-error.ts';
+import { UsageError, unwritable } from '../../platform/usage-error.ts';
 import { textIn } from '../../programs/commands/files.ts';
 
 /** What a client must know about the system, apart from its workload. */
@@ -47,7 +48,13 @@ export class ClusterFiles {
   }
 
   get machines(): MachineEntries {
-    return parse(this.draft.textOf('machines'))?.machines ?? {};
+    return parse(this.draft.text)?.machines ?? {};
+  }
+
+  /** The URLs to which the scenario sends its requests, if it names some of these and no others. */
+  targetsAmong(origins: readonly string[]): string[] | undefined {
+    const written: string[] = [parse(this.draft.text)?.workload?.target ?? []].flat();
+    return written.length > 0 && written.every((url) => origins.includes(url)) ? written : undefined;
   }
 
   /** Whether the scenario has no machines, or a blank in place of a command. */
@@ -67,9 +74,10 @@ export class ClusterFiles {
   }
 
   /** Removes the request to fill in the machines, once they have started. */
-  confirmMachines(): void {
+  noteStart(grounds: Grounds): void {
     const written = this.draft.textOf('machines');
-    if (withoutMachineBlank(written) !== written) this.#set(['machines'], [withoutMachineBlank(written)]);
+    const started = withoutMachineBlank(written, grounds);
+    if (started !== written) this.#set(['machines'], [started]);
   }
 
   setWorkload(lines: readonly string[]): void {
@@ -108,11 +116,21 @@ export class ClusterFiles {
     });
   }
 
-  /** Writes a client, unless the user has begun to fill it in. */
+  /**
+   * Writes a client, unless the user has begun to fill it in.
+   * @throws UsageError a file of the project has the name of the client's runtime
+   */
   writeClient(type: ClientType, subject: ClientSubject): ClientProgram {
     const client = this.clientOf(type, subject);
-    if (this.isUntouched(subject))
-      for (const [file, code] of Object.entries(client.files)) this.#write(file, `${code.trimEnd()}\n`);
+    if (!this.isUntouched(subject)) return client;
+    const isOfUser = (file: string) => existsSync(file) && !textIn(file).includes('Written by skerry init');
+    const taken = Object.keys(client.files).find((file) => file !== callsFileOf(client) && isOfUser(file));
+    if (taken !== undefined)
+      throw new UsageError(
+        `the client needs a file called ${this.shown(taken)}, which already exists and was not changed`,
+        'The client is named after the scenario, so rename either the scenario or that file.',
+      );
+    for (const [file, code] of Object.entries(client.files)) this.#write(file, `${code.trimEnd()}\n`);
     return client;
   }
 

@@ -93,7 +93,7 @@ export class Interview {
     const trial = await this.#try('start');
     report.nodes(trial);
     const accept = () => {
-      files.confirmMachines();
+      files.noteStart(undefined);
       return this.#askForUse();
     };
     if (areRunning(trial) && lastingRefusals(trial).length === 0) return accept();
@@ -211,10 +211,16 @@ export class Interview {
   }
 
   async #tryOperations(operations: Operations): Promise<ExitCode> {
-    this.#setup.files.setWorkload(text.requestsLines(operations, this.#settings, undefined));
+    const targets = this.#writtenTargets() ?? operations.targets;
+    this.#setup.files.setWorkload(text.requestsLines({ ...operations, targets }, this.#settings, undefined));
     this.#setup.files.assumePromises('kv', durabilityOf(this.#trial!));
     const repairs = this.#repairsOf({ put: operations.put, get: operations.get });
     return this.#askAgain(await this.#setup.tryWorkload(), 'kv', repairs);
+  }
+
+  /** Those of a scenario whose machines are still as the user has written them. */
+  #writtenTargets(): string[] | undefined {
+    return this.#start === undefined ? this.#setup.files.targetsAmong(this.#trial!.origins) : undefined;
   }
 
   #repairsOf(requests: PutAndGet): Repairs {
@@ -229,6 +235,8 @@ export class Interview {
 
   async #tryOtherRequests(requests: readonly Success[]): Promise<ExitCode> {
     this.#setup.files.setWorkload(text.fallbackLines(fallbackModel!, requests, this.#settings));
+    // The checks that were assumed for an earlier answer do not fit this one.
+    this.#setup.files.assumePromises(undefined, durabilityOf(this.#trial!));
     return this.#askAgain(await this.#setup.tryWorkload(), undefined, {
       retype: () => this.#askForOtherRequests(requests),
       retry: () => this.#tryOtherRequests(requests),
@@ -285,12 +293,12 @@ export class Interview {
     }
     if (type !== 'mutex') return {};
     const lease = await this.#prompts.line(
-      'After how long does a lock expire, as in 10s? If it never does, leave this empty.',
+      'After how long does a lock expire, as in 10s? If it does not, write: never',
       '',
       (answer) =>
-        answer === '' || parseDuration(answer).ok ? undefined : 'Write a time, such as 10s or 500ms.',
+        answer === 'never' || parseDuration(answer).ok ? undefined : 'Write a time, such as 10s, or never.',
     );
-    return lease === '' ? { expires: false } : { lease };
+    return lease === 'never' ? { expires: false } : { lease };
   }
 
   async #askForPromises(type: text.ClientType | undefined): Promise<void> {

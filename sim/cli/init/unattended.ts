@@ -114,7 +114,8 @@ export class UnattendedInit {
         `${caller} calls ${callee} as soon as it starts, and machines boot in any order`,
         'Unless it tries again, let it wait, as in run: sleep 1 && node server.js',
       );
-    if (areRunning(trial)) files.confirmMachines();
+    if (areRunning(trial))
+      files.noteStart('they do start, but skerry init may have guessed their number and settings');
     if (workload.is === 'blank' || !areRunning(trial)) return this.#afterNodes(trial, settings);
     report.nodes(trial);
     return this.#resumeClient(workload, subjectOfNodes(trial), durabilityOf(trial));
@@ -133,6 +134,8 @@ export class UnattendedInit {
     const client = files.clientOf(settings.type, subject);
     if (run !== client.run || !files.isUntouched(subject)) return this.#tryWorkload();
     // The user may have changed the type, so the blanks are written again.
+    if (Object.keys(missingOptionsOf(settings)).length > 0)
+      return this.#withClient(settings, subject, durability, undefined);
     files.writeClient(settings.type, subject);
     this.#setup.files.assumePromises(settings.type, durability);
     return this.#setup.askForCalls(client);
@@ -158,7 +161,7 @@ export class UnattendedInit {
     if (operations !== undefined) {
       report.requests(operations, trial);
       const lines = text.requestsLines(
-        operations,
+        { ...operations, targets: files.targetsAmong(trial.origins) ?? operations.targets },
         settings,
         'these requests have written a value and read it back',
       );
@@ -170,7 +173,7 @@ export class UnattendedInit {
       return this.#askForType(settings, text.successesOfClients(trial), durabilityOf(trial));
     const type = seemsToBe.lock() ? 'mutex' : 'kv';
     if (type === 'kv' && servesClientsOverHttp(trial)) {
-      files.setWorkload(text.requestsBlankLines(trial, settings));
+      files.setWorkload(text.requestsBlankLines(trial, settings, files.targetsAmong(trial.origins)));
       this.#setup.files.assumePromises('kv', durabilityOf(trial));
       report.noRequests('skerry init could not guess the requests that write and read a key', trial);
       return this.#setup.ask(`Fill in the two requests, which are marked ${text.blankMark}`);

@@ -108,7 +108,7 @@ export const areRunning = (trial: Tried): trial is ClusterTrial =>
   'programs' in trial && trial.programs.every(hasStarted) && trial.unsupported === undefined;
 
 /** Whether the nodes seem to be meant to keep their data across a restart. */
-export const keepsFiles = ({ source }: ClusterTrial): boolean =>
+export const keepsFiles = ({ source }: Pick<ClusterTrial, 'source'>): boolean =>
   words.storage.test(source) || (words.writesFiles.test(source) && words.readsFiles.test(source));
 
 /** Whether clients seem to use HTTP. A node may also open such a port only for its metrics, or to carry Go's `net/rpc`. */

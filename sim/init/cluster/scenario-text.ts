@@ -76,8 +76,8 @@ export const libraryMachinesLines = (client: string, grounds: Grounds): string[]
 const machineBlankTask = `# ${questions.nodes} ${blankMark}: write their command, number and settings, and run skerry init again.`;
 
 /** Removes the TODO from the text of `machines`, once the nodes have started successfully. */
-export const withoutMachineBlank = (text: string): string =>
-  text.replace(machineBlankTask, asked(questions.nodes, undefined));
+export const withoutMachineBlank = (text: string, grounds: Grounds): string =>
+  text.replace(machineBlankTask, asked(questions.nodes, grounds));
 
 /**
  * Writes a `machines:` section of guesses with a TODO, for when we could not find out how the nodes start.
@@ -268,8 +268,12 @@ export const typeBlankLines = (
 export const otherTypesLine = `# For a client of another kind, write workload: { type: ${Object.keys(clientTypes).join('|')}, run: ${blankMark} }, and run skerry init again.`;
 
 /** The paragraph for a cluster that speaks HTTP, and in which no put and get were found. */
-export function requestsBlankLines(trial: ClusterTrial, settings: WorkloadSettings): string[] {
-  const { origins, routes, peerRoutes } = trial;
+export function requestsBlankLines(
+  trial: ClusterTrial,
+  settings: WorkloadSettings,
+  targets = trial.origins,
+): string[] {
+  const { routes, peerRoutes } = trial;
   const open = routes.filter((route) => !peerRoutes.includes(route)).slice(0, routesShownMax);
   const put: RequestGuess = {
     method: 'PUT',
@@ -282,7 +286,7 @@ export function requestsBlankLines(trial: ClusterTrial, settings: WorkloadSettin
     'workload:',
     ...indented([
       'model: kv',
-      `target: ${inline(origins)}`,
+      `target: ${inline(targets)}`,
       ...settingsLines(settings),
       ...(open.length > 0 ? [`# The nodes have ${open.join(', ')}.`] : []),
       'requests:',

@@ -9,12 +9,12 @@ export const words = {
   /** In the code of anything that could be a node. */
   otherNodes: /peer|replica|follower|leader|quorum|nodes\b|node_?id|coordinator|participant/i,
   writesFiles:
-    /\b((write|append)File|writeSync|createWriteStream)|\bos\.(WriteFile|OpenFile|Create)\b|\b(File::create|fs::write|OpenOptions)\b|(with|=) open\(.*["'][wa]b?\+?["']/,
+    /\b((write|append)File|writeSync|createWriteStream)|\bos\.(WriteFile|OpenFile|Create)\b|\b(File::create|fs::write|OpenOptions)\b|(with|=) open\(.*["'][wa]b?\+?["']|\b(FileOutputStream|FileWriter|RandomAccessFile|FileChannel|Files\.(write|newOutput|newBufferedWriter)|o?fstream|fwrite|O_CREAT|f(data)?sync)/,
   readsFiles:
-    /\b(readFile|readSync|createReadStream)|\bos\.(ReadFile|Open|OpenFile)\b|\b(File::open|fs::read|OpenOptions)|(with|=) open\(/,
+    /\b(readFile|readSync|createReadStream)|\bos\.(ReadFile|Open|OpenFile)\b|\b(File::open|fs::read|OpenOptions)|(with|=) open\(|\b(FileInputStream|FileReader|RandomAccessFile|FileChannel|Files\.(read|lines|newInput|newBufferedReader)|i?fstream|fopen|O_RDONLY|O_RDWR)/,
   /** The import of a library that keeps data in files. */
   storage:
-    /["'/-](level(db|down)?|sqlite3?|lmdb|rocksdb|lowdb|nedb|b?bolt(db)?|badger|pebble)(\/v\d)?["']|\b(sled|rocksdb|redb|rusqlite|fjall|heed)::|\bimport (sqlite3|shelve|dbm|lmdb)$/m,
+    /["'/-](level(db|down)?|sqlite3?|lmdb|rocksdb|lowdb|nedb|b?bolt(db)?|badger|pebble)(\/v\d)?["']|\b(sled|rocksdb|leveldb|redb|rusqlite|fjall|heed)::|\b(org\.rocksdb|jdbc:|sqlite3_open)|\bimport (sqlite3|shelve|dbm|lmdb)$/m,
   lock: /\b(distributed[- ]lock|lock(ing)?[- ]?(server|service|manager))/i,
   /** In the first lines of a README whose project grants locks, as opposed to using them. */
   lockServer: /\block(ing)?[- ]?(server|service|manager)\b/i,

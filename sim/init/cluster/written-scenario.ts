@@ -20,6 +20,8 @@ export function workloadOfCluster(text: string): WrittenWorkload | undefined {
   const scenario: unknown = parse(text);
   const isOurs = text.includes(questions.nodes);
   if (!isMap(scenario) || !isMap(scenario.machines) || 'extends' in scenario) return undefined;
+  // A scenario in the style of JSON has no lines that could be replaced.
+  if (!/^machines:/m.test(text)) return undefined;
   const workload = isMap(scenario.workload) ? scenario.workload : {};
   if (Object.hasOwn(clientTypes, String(workload.type)))
     return 'run' in workload

@@ -3,6 +3,7 @@ import { expect, test } from 'vitest';
 import { replicasAt } from '../../../sim/http/client/replicas.ts';
 import { meets } from '../../../sim/http/responses/conditions.ts';
 import { placeOf } from '../../../sim/http/responses/replies.ts';
+import { keepsFiles } from '../../../sim/init/cluster/cluster.ts';
 import { absenceIn, leaderIn, refusalIn } from '../../../sim/init/cluster/meanings.ts';
 
 const response = (status: number, body: unknown, headers = {}) => ({
@@ -64,4 +65,15 @@ test('a refusal without words does not fit the errors of a leader', () => {
   const fits = (result: string) =>
     meets(response(200, { success: false, result, leaderId: 'n1' }), [refusal]);
   expect([fits(''), fits('timed out')]).toEqual([true, false]);
+});
+
+test.each([
+  ['new FileOutputStream(log, true); new FileInputStream(log);', true],
+  ['Files.writeString(path, text); Files.readAllLines(path);', true],
+  ['std::ofstream out(path); std::ifstream in(path);', true],
+  ['int fd = open(path, O_RDWR | O_CREAT);', true],
+  ['Files.readAllLines(Path.of("peers.txt"));', false],
+  ['std::ifstream peers("peers.txt");', false],
+])('whether the code %s keeps data in files: %s', (source, expected) => {
+  expect(keepsFiles({ source })).toBe(expected);
 });

@@ -14,6 +14,7 @@ test.each([
   [`${nodes}\nworkload: { type: transfer, run: TODO }`, 'client'],
   [`${nodes}\nworkload: { type: mutex }`, 'functions'],
   [nodes, undefined],
+  [`{ ${nodes}, workload: { model: kv } }`, undefined],
   [`${nodes}\nworkload: { model: self, requests: { list: GET / } }`, undefined],
   ['protocol: raft', undefined],
 ])('the workload of %j is %s', async (text, expected) => {
