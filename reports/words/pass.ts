@@ -92,8 +92,9 @@ export function triedText({ scenario, sweep: { outcomes } }: Result): string {
     outcomes.some((outcome) => outcome[side]?.includes(kind));
   const sideOf = (kind: FaultKind) =>
     hasHit('clientFaults', kind) && !hasHit('serverFaults', kind) ? ' of clients' : '';
+  const [action, ...otherActions] = new Set(outcomes.flatMap(({ clientActions = [] }) => clientActions));
   const names =
-    uncancelledText(outcomes) === '' ? faultNames : { ...faultNames, client: 'clients that close' };
+    action && otherActions.length === 0 ? { ...faultNames, client: `clients that ${action}` } : faultNames;
   const namesOf = (isWanted: (kind: FaultKind) => boolean) =>
     Object.entries(names).flatMap(([kind, name]) =>
       isWanted(kind as FaultKind) ? name + sideOf(kind as FaultKind) : [],

@@ -268,6 +268,7 @@ describe('after a failed sync', () => {
     [{}, true],
     [{ faults: ['kill', 'disk'] }, true],
     [{ faults: ['kill'] }, undefined],
+    [{ faults: ['disk'] }, undefined],
     [{ storage: ['keep'] }, undefined],
   ])('the nemesis %j may cause one: %s, also once it is written to a file', async (nemesis, expected) => {
     const load = async (value: object) => (await loadInput(value as ScenarioValue, {})).loaded;
@@ -275,5 +276,11 @@ describe('after a failed sync', () => {
     const again = await load(writeScenario(scenario, catalogue));
     expect([scenario.nemesis!.failsSyncs, again.scenario.nemesis!.failsSyncs]).toEqual([expected, expected]);
     expect(again.scenario.nemesis!.faults).toEqual(scenario.nemesis!.faults);
+  });
+
+  test('a scenario without crashes gets none, since the machine would reboot', async () => {
+    const value = { machines: { n: programOf('') }, nemesis: {}, without: ['kill'] };
+    const { scenario } = (await loadInput(value as ScenarioValue, {})).loaded;
+    expect(scenario.nemesis!.failsSyncs).toBeUndefined();
   });
 });

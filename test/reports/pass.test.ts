@@ -88,17 +88,13 @@ test('faults that only hit clients are not taken for those of servers', () => {
   expect(linesOf([{ clientFaults: ['kill'] }])[1]).toContain('Tried crashes of clients.');
 });
 
-test('clients that cannot cancel are only said to have closed', () => {
-  const singleFaults = {
-    cannotCancel: true as const,
-    total: 0,
-    parts: 1,
-    rounds: [],
-    tried: [],
-    missed: [],
-    skipped: [],
-  };
-  expect(linesOf([{ faults: { client: 1 }, singleFaults }])[1]).toContain('Tried clients that close');
+test.each([
+  [['close', 'close'], 'Tried clients that close.'],
+  [['cancel'], 'Tried clients that cancel.'],
+  [['close', 'cancel'], 'Tried clients that cancel or close.'],
+] as const)('clients are only said to have done what they have: %j', (actions, text) => {
+  const runs = actions.map((action) => ({ faults: { client: 1 }, clientActions: [action] }));
+  expect(linesOf(runs)[1]).toContain(text);
 });
 
 test('a narrow terminal breaks neither a word nor the figures', () => {

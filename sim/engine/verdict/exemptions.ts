@@ -124,8 +124,9 @@ export const omissions = {
     'write that an earlier one may have overruled',
     'writes that earlier ones may have overruled',
   ],
-  /** The run has no final reads, or they have stalled. */
+  /** The check has the option `misses`, as for a cache. */
   misses: ['read that found nothing', 'reads that found nothing'],
+  /** The run has no final reads, or they have stalled. */
   'unread keys': ['key that nobody read in the end', 'keys that nobody read in the end'],
   /**
    * Operations failed after the probes, but the failures stopped within the time limit of `progress` once the network and the disks were

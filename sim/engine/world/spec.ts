@@ -358,7 +358,9 @@ export type Fault =
    * `cancel`: the targets, which are clients, give up on the calls that they wait for. `close`: they finish their operations and close,
    * and fresh ones with empty disks take their places.
    */
-  | { readonly kind: 'client'; readonly action: 'cancel' | 'close'; readonly targets: Targets };
+  | { readonly kind: 'client'; readonly action: ClientAction; readonly targets: Targets };
+
+export type ClientAction = 'cancel' | 'close';
 
 export type FaultKind = Fault['kind'];
 export type FaultOf<K extends FaultKind> = Extract<Fault, { readonly kind: K }>;

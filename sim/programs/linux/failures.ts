@@ -12,7 +12,8 @@ import { isCrashSignal, nameOfSignal, SIGABRT } from './processes/signals.ts';
 
 /** The status with which a shell says that it has not found a command. */
 const notFoundStatus = 127;
-const goPanicStatus = 2;
+/** How a panic ends a program: in Go, in Rust, and in either if it is told to abort. */
+const panicStatuses = [2, 101, 128 + SIGABRT];
 
 /** What a shell reports as `$?` for a process that has ended. */
 export const statusOf = ({ termination }: LinuxProcess): number =>
@@ -86,21 +87,26 @@ export function diskErrorBehind(
   return isRecent && (!aborts || diskErrorText.test(lastLines.join('\n'))) ? latest.error : undefined;
 }
 
-/** Notices when Go's runtime ends a program for a mistake. Its last lines do not show that, since the stacks of goroutines follow the reason. */
-export class GoMistakes {
-  #isReasonMistake = false;
+/** Notices when a panic ends a program in Go or Rust. Its last lines do not show that, since a stack may follow the reason. */
+export class Panics {
+  /** The line with which Go has begun its latest report. */
+  #goReason: string | undefined;
   #reportedUs = Number.NEGATIVE_INFINITY;
 
   noteLine(line: string, nowUs: number): void {
-    if (/^(panic|fatal error): /.test(line))
-      this.#isReasonMistake = /^(panic: runtime|fatal) error/.test(line);
-    else if (this.#isReasonMistake && /^goroutine \d+ /.test(line)) this.#reportedUs = nowUs;
+    if (/^(panic|fatal error): /.test(line)) this.#goReason = line;
+    const isStackOfGo = this.#goReason !== undefined && /^goroutine \d+ /.test(line);
+    if (isStackOfGo || /^thread '.*'.* panicked at /.test(line)) this.#reportedUs = nowUs;
   }
 
-  /** Whether a process that has just ended has done so with such a report. */
+  /** Whether a process that has just ended has done so with a panic. */
   haveEnded(process: LinuxProcess, nowUs: number): boolean {
-    const isOfPanic = [goPanicStatus, 128 + SIGABRT].includes(statusOf(process));
-    return isOfPanic && nowUs < this.#reportedUs + 1000 * givingUpMs;
+    return panicStatuses.includes(statusOf(process)) && nowUs < this.#reportedUs + 1000 * givingUpMs;
+  }
+
+  /** Like `haveEnded`, for a panic of Go's runtime, which nobody causes on purpose. */
+  haveEndedForMistake(process: LinuxProcess, nowUs: number): boolean {
+    return /^(panic: runtime|fatal) error/.test(this.#goReason ?? '') && this.haveEnded(process, nowUs);
   }
 }
 

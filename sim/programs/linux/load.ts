@@ -10,7 +10,7 @@ import { CommandError } from '../commands/shell.ts';
 import { commandsIn, splitLine } from '../process/children/shell.ts';
 import type { LoadedProgram } from '../process/process.ts';
 import { buildWithCargo } from './command/cargo.ts';
-import { compileLeadingSteps } from './command/compilers.ts';
+import { type CompilerOutputs, compileLeadingSteps } from './command/compilers.ts';
 import { imageFor } from './command/image.ts';
 import { type LinuxLaunch, requireLinux } from './command/launch.ts';
 import { programNameIn } from './command/names.ts';
@@ -49,11 +49,12 @@ export function isLinuxAvailable(): boolean {
 export async function loadLinuxProgram(
   launch: LinuxLaunch,
   given: { readonly env: Readonly<Record<string, string>>; readonly args: readonly string[] },
+  compilerOutputs?: CompilerOutputs,
 ): Promise<LoadedProgram> {
   const { folder } = launch;
   const { processor } = Zygote.ofThread();
   const { command, binaries } = await buildWithCargo({
-    command: compileLeadingSteps(launch.command, folder),
+    command: compileLeadingSteps(launch.command, folder, compilerOutputs),
     folder,
   });
   const mentions = new Mentions(command, folder, [...given.args, ...Object.values(given.env)]);

@@ -5,7 +5,7 @@ import { unguarded } from '../../sandbox/guards/guards.ts';
 import { refuse } from '../../sandbox/guards/unsupported.ts';
 import { MonitorLines } from '../process/system/monitor-lines.ts';
 import { LineWriter } from '../process/system/stdio.ts';
-import { graceMsDefault, type ProcessOptions } from '../process/system/supervision.ts';
+import { graceMsDefault, mistakeText, type ProcessOptions } from '../process/system/supervision.ts';
 import { failureResult } from './abi/errors.ts';
 import { systemCalls } from './calls/table.ts';
 import { StandardInput, StandardOutput } from './descriptors/streams.ts';
@@ -15,10 +15,10 @@ import {
   errorOf,
   FailureTrail,
   failsMachine,
-  GoMistakes,
   hasCrashed,
   missingBehind,
   nameOf,
+  Panics,
   statusOf,
 } from './failures.ts';
 import { LinuxKernel, type MachineImage } from './kernel.ts';
@@ -63,7 +63,7 @@ class RunningCommand {
   readonly #writers: LineWriter[] = [];
   #lastLines: string[] = [];
   readonly #trail = new FailureTrail();
-  readonly #goMistakes = new GoMistakes();
+  readonly #panics = new Panics();
   #isStopping = false;
   #isCrash = false;
 
@@ -135,7 +135,7 @@ class RunningCommand {
     const monitor = new MonitorLines();
     const writer = new LineWriter((line) => {
       this.#lastLines = [...this.#lastLines, line].slice(-lastLinesCount);
-      this.#goMistakes.noteLine(line, host.run.nowUs);
+      this.#panics.noteLine(line, host.run.nowUs);
       try {
         if (monitor.take(line, onLine !== undefined)) return;
       } catch (error) {
@@ -163,7 +163,7 @@ class RunningCommand {
     const mayGiveUp = (isFatal || (isLast && !this.#isStopping)) && this.#options.takesEnd === undefined;
     const cause = culprit ?? process;
     const diskError =
-      mayGiveUp && !this.#goMistakes.haveEnded(cause, run.nowUs)
+      mayGiveUp && !this.#panics.haveEndedForMistake(cause, run.nowUs)
         ? diskErrorBehind(cause, this.#kernel, this.#lastLines)
         : undefined;
     // The world knows what to do with a program that gives up because of its disk.
@@ -189,8 +189,14 @@ class RunningCommand {
     const isExempt =
       mayCrash ||
       host.run.disturbances.disturbedStarts.has(host.id) ||
-      ((restartMs !== undefined || host.run.mayExit(host.id)) && !hasCrashed(culprit));
+      (restartMs !== undefined && !hasCrashed(culprit)) ||
+      (host.run.mayExit(host.id) && this.#hasExitedOnPurpose(culprit));
     this.#finish(culprit, isExempt ? undefined : errorOf(culprit));
+  }
+
+  #hasExitedOnPurpose(process: LinuxProcess): boolean {
+    const hasPanicked = this.#panics.haveEnded(process, this.#host.run.nowUs);
+    return !hasCrashed(process) && !hasPanicked && !mistakeText.test(this.#lastLines.at(-1) ?? '');
   }
 
   /** @param error why the run fails, if it does */

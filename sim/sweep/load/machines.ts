@@ -11,6 +11,7 @@ import type { BalancerSpec, MockSpec } from '../../http/servers/notation.ts';
 import { relativePath } from '../../platform/paths.ts';
 import { sha256 } from '../../platform/program-hash.ts';
 import type { ServerFacts, Servers } from '../../programs/databases/server-facts.ts';
+import type { CompilerOutputs } from '../../programs/linux/command/compilers.ts';
 import type { SharedProjects } from '../../programs/process/process.ts';
 import type { LoadedModule } from '../../sandbox/modules/modules.ts';
 import { messageReader } from './message-reader.ts';
@@ -36,6 +37,7 @@ interface EntryContext {
   readonly recorded: Servers;
   readonly date: string | undefined;
   readonly projects: SharedProjects;
+  readonly compilerOutputs: CompilerOutputs;
 }
 
 interface LoadedEntry {
@@ -93,9 +95,9 @@ export async function loadMachines(
   const sources: Sources[] = [];
   const roles = new Map<string, (spec: MachineSpec) => Role>();
   const services: Record<string, ServerFacts> = {};
-  const projects: SharedProjects = new Map();
+  const shared = { projects: new Map(), compilerOutputs: new Map() };
   for (const [name, spec] of Object.entries(machines)) {
-    const entry = await loadEntry(name, spec, { catalogue, machines, folder, recorded, date, projects });
+    const entry = await loadEntry(name, spec, { catalogue, machines, folder, recorded, date, ...shared });
     catalogue = entry.catalogue ?? catalogue;
     sources.push(...(entry.modules ?? []));
     if (entry.role !== undefined) roles.set(name, entry.role);

@@ -16,6 +16,7 @@ import type { ProcessHost } from '../../engine/world/programs/process-host.ts';
 import { packageAround } from '../../programs/commands/files.ts';
 import { isGoLaunch, launchesOf, type ProgramLaunch } from '../../programs/commands/launches.ts';
 import { CommandError } from '../../programs/commands/shell.ts';
+import type { CompilerOutputs } from '../../programs/linux/command/compilers.ts';
 import { linuxLaunchOf, requireLinux } from '../../programs/linux/command/launch.ts';
 import { nextPid } from '../../programs/process/children/launcher.ts';
 import type { ProgramMocks } from '../../programs/process/mocks.ts';
@@ -30,6 +31,7 @@ export interface CommandSetting {
   /** The absolute path from which files are named. */
   readonly folder: string;
   readonly projects?: SharedProjects;
+  readonly compilerOutputs?: CompilerOutputs;
   /** Whether `sleep` takes time. Beside a database, it only waits for that, which is ready at once. */
   readonly sleeps?: boolean;
   /** Whether the command prepares a database, which executables cannot do. */
@@ -156,7 +158,7 @@ async function loadSteps(spec: ProgramSpec, setting: CommandSetting): Promise<Lo
     requireLinux(spec.run);
     noteProject(launch.folder);
     const { loadLinuxProgram } = await import('../../programs/linux/load.ts');
-    return { programs: [await loadLinuxProgram(launch, spec)], missingFeatures: [] };
+    return { programs: [await loadLinuxProgram(launch, spec, setting.compilerOutputs)], missingFeatures: [] };
   }
   const programs = [];
   for (const launch of launches) {

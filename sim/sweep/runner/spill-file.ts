@@ -29,6 +29,7 @@ const shared: ReadonlySet<string> = new Set<keyof Outcome>([
   'undelivered',
   'clientFaults',
   'serverFaults',
+  'clientActions',
   'reportedFacts',
 ]);
 const sharedMax = 10_000;

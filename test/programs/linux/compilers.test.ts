@@ -24,6 +24,19 @@ describe.skipIf(process.platform === 'win32')('leading steps that compile (needs
       expect(countAfterLoad()).toBe(3);
     }));
 
+  test('two commands that make classes do not cause each other to run again', () =>
+    withCompiler('printf x >> count; echo "$1" > "$1.class"', (compile) => {
+      const countAfterLoad = () => {
+        for (const name of ['Server', 'Client']) compile(`../cc ${name} && java ${name}`);
+        return readFileSync('count', 'utf8').length;
+      };
+      expect([countAfterLoad(), countAfterLoad()]).toEqual([2, 2]);
+      writeFileSync('main.c', 'int size;');
+      expect([countAfterLoad(), countAfterLoad()]).toEqual([4, 4]);
+      rmSync('Server.class');
+      expect([countAfterLoad(), countAfterLoad()]).toEqual([5, 5]);
+    }));
+
   test.each([
     './server && ../cc main.c && ./a.out',
     '../cc main.c',

@@ -152,7 +152,8 @@ describe.skipIf(!canRunExecutables)(`an executable (${withoutExecutables})`, () 
     const run = script(
       'server.py',
       `import socket, time
-with open("/run/boots", "a+") as boots: boots.write("x"); boots.seek(0); print(boots.read())
+with open("/run/boots", "a") as boots: boots.write("x")
+print(open("/var/run/boots").read())
 listener = socket.socket()
 try:
     listener.bind(("", 7000)); listener.listen()
@@ -237,6 +238,37 @@ ${ending}`,
     });
     if (verdict === 'passed') await outputs;
     else await expect(outputs).rejects.toThrow(/exited with status [12]/);
+  });
+
+  test.each([
+    ['exits with an error', 'sys.exit(1)', 'passed'],
+    ['makes a mistake in Python', 'None.peers', 'failed'],
+    ['panics, as Go does', goPanic('panic: no such peer').replace('sync(); ', ''), 'failed'],
+    [
+      'panics, as Rust does',
+      `print("thread 'main' panicked at src/main.rs:1:1:", file=sys.stderr); sys.exit(101)`,
+      'failed',
+    ],
+  ])('has been removed from its cluster, and %s', async (_, ending, verdict) => {
+    const run = script(
+      'member.py',
+      `import socket, sys, time
+client = socket.create_server(("", 80)).accept()[0]
+client.recv(1000); client.send(b"HTTP/1.1 200 OK\\r\\ncontent-length: 0\\r\\n\\r\\n")
+time.sleep(0.1)
+${ending}`,
+    );
+    const operator = { remove: 'DELETE http://{machine}/member', add: 'PUT http://{machine}/member' };
+    const removes = async (sim: ScenarioSim) => {
+      await sim.sleep('1s');
+      sim.fault({ members: { remove: ['z'] } });
+      await sim.sleep('1s');
+      expect(sim.isUp('z')).toBe(false);
+    };
+    const options = { operator, replicas: [['x', 'y', 'z']] };
+    const outputs = outputsOf({ x: run, y: run, z: run }, removes, options);
+    if (verdict === 'passed') await outputs;
+    else await expect(outputs).rejects.toThrow(/exited with status/);
   });
 
   test('writes only whole sectors with O_DIRECT, and hears of a failed sync on each open file', async () => {

@@ -43,6 +43,16 @@ const listen = 'listen(socket(AF_INET, SOCK_STREAM, 0), 1);';
 const ioUring = 'syscall(SYS_io_uring_setup, 1, 0)';
 
 describe.skipIf(!canRunExecutables)(`executables (${withoutExecutables})`, () => {
+  test('machines that would compile different programs into one file are refused', async () => {
+    write('twins/main.c', 'int main(void) { return ID; }');
+    const file = write(
+      'twins/skerry.yaml',
+      "machines:\n  n: { run: 'cc -DID={n} main.c -o twin && ./twin', count: 2 }\n",
+    );
+    const { code, error } = await once(file);
+    expect([code, error]).toEqual([exitCodes.usage, expect.stringMatching(/DID=1.*DID=2.*both write twin/s)]);
+  });
+
   describe('the end of a process', () => {
     test('an exit is reported as that, with the last output', async () => {
       const { code, out } = await once(

@@ -103,13 +103,17 @@ function forAnySystem(sections: Sections, written: DataMap, { workloads }: Catal
   };
 }
 
-/** Lets syncs of programs fail, if the file lists `disk` or leaves the kinds of faults open. Like a torn power failure, that can leave a hole in a file. */
+/**
+ * Lets syncs of programs fail, if the file lists `disk` or leaves the kinds of faults open. Like a torn power failure, that can leave a hole
+ * in a file. The machine reboots afterwards, so the file must also allow crashes.
+ */
 function withFailedSyncs(sections: Sections, written: DataMap): Sections {
   const { nemesis, machines = {}, assumes: assumed } = sections;
   const given = isMap(written.nemesis) ? written.nemesis : {};
   const isDefault = !('faults' in given) && given.swarm !== false && !assumed?.synchrony;
   const mayTear = nemesis?.storage?.includes('torn') ?? true;
   if (nemesis === undefined || !runsPrograms(machines)) return sections;
+  if (!allowsFault(nemesis, 'kill') || sections.without?.includes('kill')) return sections;
   if (!(isDefault && mayTear) && !allowsFault(nemesis, 'disk')) return sections;
   return { ...sections, nemesis: { ...nemesis, failsSyncs: true } };
 }

@@ -1,5 +1,6 @@
 /** Has clients cancel their calls, or close and make way for fresh ones. */
 import type { Machine } from '../machines/machine.ts';
+import type { ClientAction } from '../spec.ts';
 import type { FaultContext } from './context.ts';
 import { aimedAt, type FaultInjector } from './injector.ts';
 
@@ -40,7 +41,7 @@ export const client: FaultInjector<'client'> = {
 
   draw: (random, _targets, _spec, { variants = ['cancel', 'close'] }) => ({
     kind: 'client',
-    action: random.pick(variants as (keyof typeof actions)[]),
+    action: random.pick(variants as ClientAction[]),
     targets: 'one-client',
   }),
 };

@@ -174,11 +174,13 @@ export class Nemesis {
     return injectorOf(kind.kind).draw(random, targets, this.spec, kind);
   }
 
-  /** The machines whose programs have synced a file, as far as faults may be aimed at them. */
+  /** The servers whose programs have synced a file, as far as faults may be aimed at them. A client that exits would end the sweep. */
   #syncingTargets(): HostId[] {
-    return [...this.#world.disks.syncingHosts].filter((id) =>
-      this.permissions.mayTarget(this.#world.machine(id)),
-    );
+    const world = this.#world;
+    return [...world.disks.syncingHosts].filter((id) => {
+      const machine = world.machine(id);
+      return !world.clientMachines.includes(machine) && this.permissions.mayTarget(machine);
+    });
   }
 
   /**

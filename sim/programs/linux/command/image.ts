@@ -20,7 +20,6 @@ const emptyFolders = [
   '/tmp',
   '/var/lib',
   '/var/log',
-  '/var/run',
   '/var/tmp',
 ];
 

@@ -77,6 +77,7 @@ export function machineFiles(host: ProcessHost, scheduler: Scheduler, processor:
     '/dev/stdout': { link: '/proc/self/fd/1' },
     '/dev/stderr': { link: '/proc/self/fd/2' },
     '/proc/mounts': { link: 'self/mounts' },
+    '/var/run': { link: '/run' },
     '/etc/mtab': { link: '/proc/self/mounts' },
     '/etc/localtime': { link: '/usr/share/zoneinfo/Etc/UTC' },
     ...texts({

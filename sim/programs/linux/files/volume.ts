@@ -29,8 +29,8 @@ export interface InitialFiles {
   realPathOf(path: string): string;
 }
 
-/** These are in memory, as with tmpfs, so a power failure empties them. On real machines, the last is a link to the one before it. */
-export const memoryFolders = ['/dev/shm', '/run', '/var/run'];
+/** These are in memory, as with tmpfs, so a power failure empties them. */
+export const memoryFolders = ['/dev/shm', '/run'];
 
 /** How often the changes in mapped pages are collected, so that they too are written back in time. */
 const collectionNs = 5e9;

@@ -80,7 +80,8 @@ export const givingUpMs = 1_000;
 /** How `strerror` describes such errors. */
 export const diskErrorText = /input\/output error|no space left on device/i;
 /** How JavaScript, Python and Go begin to describe a mistake in a program. Nobody gives up on purpose with one of these. */
-export const mistakeText = /^((Type|Reference|Range|Syntax|Name|Attribute)Error|panic: runtime error):/;
+export const mistakeText =
+  /^((Type|Reference|Range|Syntax|Name|Attribute|Key|Index|UnboundLocal|ZeroDivision)Error|panic: runtime error):/;
 
 /** What a program has printed this long before its last line does not say why it gave up. */
 const lastWordsUs = 10_000;

@@ -141,6 +141,24 @@ test('a failed sync shows a store that ignores it, and spares one that exits', a
   expect([await resultOf(log('ignores')), await resultOf(log('none'))]).toEqual(['linearizable', 'passed']);
 });
 
+test('the syncs of a client never fail, neither as a single fault nor at random', async () => {
+  onlyFaults('failed sync', 'long wait');
+  const system = {
+    machines: { n: fixture('database') },
+    workload: { type: 'kv', run: fixture('log-store'), clients: 1, env: { BUG: 'ignores' } },
+    checks: ['progress'],
+  };
+  const single = await (await phaseOf(system, 'full')).play();
+  const { run } = await phaseOf(
+    { ...system, nemesis: { every: '20ms', lasts: '10ms', targets: [['c1']] }, duration: '2s' },
+    'full',
+  );
+  for (const { record } of [...single, await run('1')])
+    expect(record!.faults.map(({ fault }) => fault)).not.toContainEqual(
+      expect.objectContaining({ shape: 'failed-sync' }),
+    );
+});
+
 test.each([
   [{ type: 'transfer' }, 'all-or-nothing'],
   [{ type: 'book' }, 'all-or-nothing'],

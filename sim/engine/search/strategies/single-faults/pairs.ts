@@ -52,8 +52,10 @@ function isAllowed(pair: Pair, given: Scenario): boolean {
     pair.fault === failedSync ? given.nemesis!.failsSyncs : isAdded || allowsFault(given.nemesis!, ...needs);
   if (!hasFault) return false;
   if (target === 'all') return serverCount(given) > 1 && crashes.appliesTo(given);
-  // A client that runs no code of the system only stands for a user.
   if (!victimsOf(pair).some(isClientRole)) return true;
+  // A client may exit after a failed sync, which would end the sweep.
+  if (pair.fault === failedSync) return false;
+  // A client that runs no code of the system only stands for a user.
   return runsClientCode(given) && !(needs[0] === 'kill' && given.assumes?.clientsStayUp);
 }
 
