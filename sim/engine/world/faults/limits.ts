@@ -12,6 +12,7 @@ export function withinLimits(
   spec: NemesisSpec,
   { clientMachines, isWallSteady }: World,
 ): Fault | undefined {
+  if (fault.kind === 'disk' && fault.shape === 'failed-sync' && spec.failsSyncs) return fault;
   if (!allowsFault(spec, fault.kind)) return undefined;
   if (fault.kind === 'clock') return withinClockLimits(fault, spec, isWallSteady);
   if (fault.kind === 'client')

@@ -141,22 +141,28 @@ test('a failed sync shows a store that ignores it, and spares one that exits', a
   expect([await resultOf(log('ignores')), await resultOf(log('none'))]).toEqual(['linearizable', 'passed']);
 });
 
-test('the syncs of a client never fail, neither as a single fault nor at random', async () => {
-  onlyFaults('failed sync', 'long wait');
-  const system = {
-    machines: { n: fixture('database') },
-    workload: { type: 'kv', run: fixture('log-store'), clients: 1, env: { BUG: 'ignores' } },
-    checks: ['progress'],
-  };
-  const single = await (await phaseOf(system, 'full')).play();
-  const { run } = await phaseOf(
-    { ...system, nemesis: { every: '20ms', lasts: '10ms', targets: [['c1']] }, duration: '2s' },
-    'full',
-  );
-  for (const { record } of [...single, await run('1')])
-    expect(record!.faults.map(({ fault }) => fault)).not.toContainEqual(
-      expect.objectContaining({ shape: 'failed-sync' }),
+describe('the syncs that fail by default', () => {
+  const store = { run: fixture('log-store'), env: { BUG: 'ignores' } };
+  const ofServer = { machines: { n: store }, workload: { type: 'kv' }, checks: ['progress'] };
+  const ofClient = { ...ofServer, workload: { type: 'kv', ...store, clients: 1 } };
+  const victimsIn = ({ record }: Outcome) =>
+    record!.faults.flatMap(({ fault }) =>
+      fault.kind === 'disk' && fault.shape === 'failed-sync' ? fault.targets : [],
     );
+
+  test('never include those of a client, as single faults', async () => {
+    onlyFaults('failed sync', 'long wait');
+    expect((await (await phaseOf(ofClient, 'full')).play()).flatMap(victimsIn)).not.toContain('c1');
+  });
+
+  test('also fail in ordinary seeds, but only on servers', async () => {
+    const victimsOf = async (system: object) => {
+      const nemesis = { every: '20ms', lasts: '10ms', targets: [['c1'], ['n']] };
+      return victimsIn(await (await phaseOf({ ...system, nemesis, duration: '2s' }, 'full')).run('2'));
+    };
+    expect(await victimsOf(ofServer)).toContain('n');
+    expect(await victimsOf(ofClient)).not.toContain('c1');
+  });
 });
 
 test.each([
