@@ -48,7 +48,7 @@ export function noFailoverLines(outcomes: readonly Attacked[], stated?: Scenario
   const { leader = 'none' } = outcomes.find(({ study }) => study)?.study ?? {};
   if (leader === 'none' || outcomes.some(({ attacks }) => attacks?.failovers)) return [];
   if (leader === 'elected')
-    return ['No fault got the leader replaced, so bugs in a failover may have been missed.'];
+    return ['No attack got the leader replaced, so bugs in a failover may have been missed.'];
   return leader === stated?.leader
     ? []
     : [

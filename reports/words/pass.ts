@@ -4,6 +4,7 @@ import { distinctBy } from '../../sim/check/collections.ts';
 import type { CheckTotals, FaultKind } from '../../sim/engine/index.ts';
 import { whyApplication } from '../../sim/engine/scenario/cluster.ts';
 import { singleFaultProgress } from '../../sim/engine/search/single-fault-phase.ts';
+import type { FaultVariant } from '../../sim/engine/world/spec.ts';
 import { counted, grouped } from '../numbers.ts';
 import type { Result } from '../result.ts';
 import { spoken } from '../style.ts';
@@ -85,6 +86,22 @@ const faultNames: Readonly<Record<FaultKind, string>> = {
   byzantine: 'Byzantine servers',
 };
 
+/** The disk faults that a scenario gets without asking for any. They say nothing about full, corrupt or unwritable disks. */
+const mildDiskFaults: Partial<Record<FaultVariant, string>> = {
+  slow: 'slow disks',
+  'failed-sync': 'failed syncs',
+};
+
+/** Names the variants of a kind, if the name of the whole kind would claim too much. */
+function namesOfKind(kind: FaultKind, variants: ReadonlySet<FaultVariant>): string[] {
+  const actions = (['cancel', 'close'] as const).filter((action) => variants.has(action));
+  if (kind === 'client' && actions.length === 1) return [`clients that ${actions[0]}`];
+  const ofDisk = [...variants].filter((variant) => variant !== 'cancel' && variant !== 'close').sort();
+  if (kind === 'disk' && ofDisk.length > 0 && ofDisk.every((variant) => variant in mildDiskFaults))
+    return ofDisk.map((variant) => mildDiskFaults[variant]!);
+  return [faultNames[kind]];
+}
+
 /** `Tried crashes and partitions, with 3 servers. Not tried: pauses and disk faults.` Only faults that had an effect count. */
 export function triedText({ scenario, sweep: { outcomes } }: Result): string {
   const faults = faultsIn(outcomes);
@@ -92,13 +109,11 @@ export function triedText({ scenario, sweep: { outcomes } }: Result): string {
     outcomes.some((outcome) => outcome[side]?.includes(kind));
   const sideOf = (kind: FaultKind) =>
     hasHit('clientFaults', kind) && !hasHit('serverFaults', kind) ? ' of clients' : '';
-  const [action, ...otherActions] = new Set(outcomes.flatMap(({ clientActions = [] }) => clientActions));
-  const names =
-    action && otherActions.length === 0 ? { ...faultNames, client: `clients that ${action}` } : faultNames;
+  const variants = new Set(outcomes.flatMap(({ faultVariants = [] }) => faultVariants));
   const namesOf = (isWanted: (kind: FaultKind) => boolean) =>
-    Object.entries(names).flatMap(([kind, name]) =>
-      isWanted(kind as FaultKind) ? name + sideOf(kind as FaultKind) : [],
-    );
+    (Object.keys(faultNames) as FaultKind[])
+      .filter(isWanted)
+      .flatMap((kind) => namesOfKind(kind, variants).map((name) => name + sideOf(kind)));
   const tried = namesOf((kind) => (faults.get(kind)?.count ?? 0) > 0);
   const servers = serversText(outcomes);
   const where = servers === '' ? '' : `, with ${servers}`;

@@ -109,6 +109,15 @@ describe.skipIf(!hasScript)('in a terminal (needs script from util-linux)', () =
     ]);
   });
 
+  test('a README that also shows a single node is offered once, as its cluster', async () => {
+    const steps = (title: string, ...ports: string[]) =>
+      `## ${title}\n\`\`\`sh\n${ports.map((port) => `node server.js ${port}`).join('\n')}\n\`\`\``;
+    const readme = ['# Raft', steps('Alone', '4001 4009'), steps('A cluster', '4001 4002', '4002 4001')];
+    project('twice', { 'README.md': readme.join('\n\n'), 'server.js': server });
+    const { out } = await interview('twice', [['How do the nodes start?', '\x03']]);
+    expect([out.includes('4002 4001'), out.includes('4009')]).toEqual([true, false]);
+  });
+
   test('Ctrl-C keeps the answers so far', async () => {
     project('left', { 'package.json': twoScripts, 'README.md': '# Raft', 'server.js': server });
     const { code, scenario } = await interview('left', [

@@ -1,10 +1,10 @@
 /** Answers the questions of `skerry init` in a real pseudo-terminal. */
 import { spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
-import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { stripVTControlCharacters } from 'node:util';
 import { expect } from 'vitest';
+import { textIn } from '../../sim/programs/commands/files.ts';
 import { main } from './skerry.ts';
 
 export const [enter, up, down, clear] = ['\r', '\x1b[A', '\x1b[B', '\x15'];
@@ -31,7 +31,7 @@ export async function interviewIn(folder: string, answers: Answers) {
   });
   const [code] = await once(child, 'close');
   expect(next, out).toBe(answers.length);
-  return { code, out, scenario: readFileSync(join(folder, 'skerry.yaml'), 'utf8') };
+  return { code, out, scenario: textIn(join(folder, 'skerry.yaml')) };
 }
 
 /** A write to /kv/ reaches the other node, and one to /local/ does not, although both are answered with 200. */

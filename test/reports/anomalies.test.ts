@@ -41,7 +41,7 @@ describe('a history that is not linearizable', () => {
     ],
     [
       'c1: [put x 1] [get x -> 9]',
-      'Read of an unwritten value: c1 read "x" = 9, although nobody had written 9',
+      'Read of an unwritten value: c1 read "x" = 9, although nobody had written 9 there',
     ],
     [
       'c1: [put x 1] [cas x 1 2 -> true] [cas x 1 3 -> true]',
@@ -60,7 +60,7 @@ describe('a history that is not linearizable', () => {
 
   test('does not call a compare-and-set from an unwritten value a lost update', () => {
     expect(textOf('kv', 'linearizable', timeline('c1: [put x 1] [cas x 7 8 -> true]'))).toBe(
-      'Read of an unwritten value: c1 changed "x" from 7 to 8, although nobody had written 7',
+      'Read of an unwritten value: c1 changed "x" from 7 to 8, although nobody had written 7 there',
     );
   });
 

@@ -38,7 +38,7 @@ test('a lock has no study, but lists its attacks', () => {
 test.each([
   ['n1', 0, undefined, [expect.stringContaining('Nobody took over from n1')]],
   ['n1', 0, { leader: 'n1' }, []],
-  ['elected', 0, undefined, [expect.stringContaining('No fault got the leader replaced')]],
+  ['elected', 0, undefined, [expect.stringContaining('No attack got the leader replaced')]],
   ['elected', 1, undefined, []],
   ['none', 0, undefined, []],
 ])(

@@ -93,8 +93,16 @@ test.each([
   [['cancel'], 'Tried clients that cancel.'],
   [['close', 'cancel'], 'Tried clients that cancel or close.'],
 ] as const)('clients are only said to have done what they have: %j', (actions, text) => {
-  const runs = actions.map((action) => ({ faults: { client: 1 }, clientActions: [action] }));
+  const runs = actions.map((action) => ({ faults: { client: 1 }, faultVariants: [action] }));
   expect(linesOf(runs)[1]).toContain(text);
+});
+
+test.each([
+  [['slow'], 'Tried slow disks.'],
+  [['slow', 'failed-sync'], 'Tried failed syncs and slow disks.'],
+  [['slow', 'io-error'], 'Tried disk faults.'],
+] as const)('the mild disk faults are not passed off as all of them: %j', (faultVariants, text) => {
+  expect(linesOf([{ faults: { disk: 2 }, faultVariants }])[1]).toContain(text);
 });
 
 test('a narrow terminal breaks neither a word nor the figures', () => {

@@ -46,7 +46,7 @@ export function linearizabilityHeadline(
     if (refused === undefined)
       return {
         name: 'Read of an unwritten value',
-        sentence: `${readText(only)}, although nobody had written ${valueText(readBy(only)!.value)}`,
+        sentence: `${readText(only)}, although nobody had written ${valueText(readBy(only)!.value)} there`,
       };
     const sentence = `${readText(only)}, although ${formatCaller(refused)}'s write of ${valueText(readBy(only)!.value)} had been refused`;
     return { name: 'Dirty read', sentence };

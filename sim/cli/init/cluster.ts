@@ -18,7 +18,7 @@ import { loadScenario } from '../../sweep/load/load.ts';
 import type { CommandContext } from '../command.ts';
 import { type ExitCode, exitCodes } from '../exit.ts';
 import { type ClusterPlace, ClusterSetup } from './cluster-setup.ts';
-import { Interview } from './interview.ts';
+import { Interview, nodesMax } from './interview.ts';
 import { Cancelled, type Prompts, promptsOfTerminal } from './prompts.ts';
 import { TrialReport } from './trial-report.ts';
 import { searching, UnattendedInit } from './unattended.ts';
@@ -129,10 +129,13 @@ class ClusterInit {
     return start === undefined || !describesCluster() ? code : this.#unattended.stoppedAt(start, code);
   }
 
+  /** A second or a very large guess from one file lumps all of its commands together, which only a trial could sort out. */
   async #guesses(): Promise<ClusterStart[]> {
     const guesses: ClusterStart[] = [];
-    for await (const guess of this.#setup.search.guesses(this.#setup.place.named))
+    for await (const guess of this.#setup.search.guesses(this.#setup.place.named)) {
+      if (guess.nodes.length > nodesMax || guesses.some(({ source }) => source === guess.source)) continue;
       if (guesses.push(guess) === guessesMax) break;
+    }
     return guesses;
   }
 

@@ -33,7 +33,7 @@ interface Repairs {
   readonly retry: Step;
 }
 
-const nodesMax = 9;
+export const nodesMax = 9;
 
 export class Interview {
   readonly #setup: ClusterSetup;

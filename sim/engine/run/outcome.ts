@@ -15,7 +15,7 @@ import type { UndeliveredMessage } from '../world/machines/undelivered.ts';
 import type { Mishap } from '../world/network/network.ts';
 import type { MissingFeature } from '../world/programs/missing-features.ts';
 import type { ListeningPlace } from '../world/programs/process-host.ts';
-import type { ClientAction, FaultKind } from '../world/spec.ts';
+import type { FaultKind, FaultVariant } from '../world/spec.ts';
 import type { Outage } from './observing/outages.ts';
 import type { ChosenSetting } from './settings/chosen.ts';
 
@@ -81,8 +81,8 @@ export interface Measurements {
   readonly clientFaults?: readonly FaultKind[];
   /** The kinds of those faults that have hit a server. Absent if there are none. */
   readonly serverFaults?: readonly FaultKind[];
-  /** What those of the kind `client` have had clients do. Absent if there are none. */
-  readonly clientActions?: readonly ClientAction[];
+  /** What those of the kinds `client` and `disk` have done. Absent if there are none. */
+  readonly faultVariants?: readonly FaultVariant[];
   /** Set if a timed fault was aimed at the leader when none was known, and hit a random server. */
   readonly hasMissedLeader?: true;
   /** Which entries are replicas, if the scenario says so or a fault-free run has shown it. */

@@ -363,6 +363,7 @@ export type Fault =
 export type ClientAction = 'cancel' | 'close';
 
 export type FaultKind = Fault['kind'];
+export type FaultVariant = ClientAction | FaultOf<'disk'>['shape'];
 export type FaultOf<K extends FaultKind> = Extract<Fault, { readonly kind: K }>;
 
 /** Something that starts a fault, on any machine unless `host` is given. */

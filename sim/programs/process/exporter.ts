@@ -8,14 +8,14 @@ import type { EventLoop } from './loop/event-loop.ts';
 
 type Exports = Readonly<Record<string, unknown>>;
 
-/** The position of the parameter that is called `signal`. The name decides, because a further parameter may mean anything, such as a time to live. */
+/** The position of the parameter that is called `signal` or `abortSignal`. The name decides, because a further parameter may mean anything, such as a time to live. */
 export function signalPlaceIn(task: unknown): number | undefined {
   const [, parameters = ''] = /^[^(=]*\(([^)]*)\)/.exec(typeof task === 'function' ? String(task) : '') ?? [];
   const names = parameters
     .replace(/\/\*.*?\*\/|\/\/.*/g, '')
     .replace(/\{[^}]*\}|\[[^\]]*\]/g, '_')
     .split(',');
-  const place = names.findIndex((name) => /^\s*_?signal\b/.test(name));
+  const place = names.findIndex((name) => /^\s*_?(signal|abortSignal)\b/.test(name));
   return place < 0 ? undefined : place;
 }
 

@@ -29,7 +29,7 @@ const shared: ReadonlySet<string> = new Set<keyof Outcome>([
   'undelivered',
   'clientFaults',
   'serverFaults',
-  'clientActions',
+  'faultVariants',
   'reportedFacts',
 ]);
 const sharedMax = 10_000;

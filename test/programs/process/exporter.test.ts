@@ -4,6 +4,7 @@ import { signalPlaceIn } from '../../../sim/programs/process/exporter.ts';
 test.each([
   ['async function get(key, signal) {}', 1],
   ['(key, value, signal = undefined) => {}', 2],
+  ['(key, abortSignal) => {}', 1],
   ['({ async acquire(key, /* never, ever */ _signal) {} }).acquire', 1],
   ['(key, value, ttl) => fetch(key, signal)', undefined],
   ['(key, { retries, signal }) => {}', undefined],

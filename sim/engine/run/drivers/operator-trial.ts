@@ -25,7 +25,8 @@ export async function tryOperator(clients: Clients, operator: Operator): Promise
     if (order?.isDone === false) return failureOf(order);
   }
   if (!operator.canChangeMembers) return undefined;
-  const server = operator.replicas.findLast((each) => each !== faults.leader.among(operator.replicas));
+  const leader = faults.leader.among(operator.replicas);
+  const server = operator.replicas.findLast((each) => each !== leader);
   if (server === undefined || operator.replicas.length < 2)
     return {
       path: ['operator', 'remove'],
@@ -42,15 +43,22 @@ export async function tryOperator(clients: Clients, operator: Operator): Promise
     const repeated = await perform(task, server);
     if (!repeated.isDone) return { ...failureOf(repeated), ...unrepeatable(task) };
   }
-  return undefined;
+  // The search also removes the leader, and must not blame a cluster that was never meant to do without it.
+  if (leader === undefined || faults.leader.isFixed(leader)) return undefined;
+  world.programs.mayExit = (id) => id === leader.id;
+  const removal = await perform('remove', leader);
+  return removal.isDone ? undefined : { ...failureOf(removal), hint: adviceAboutLeader(leader) };
 }
 
-const failureOf = ({ task, server, failure }: OperatorOrder): SetUpFailure => ({
+const failureOf = ({ task, server, failures }: OperatorOrder): SetUpFailure => ({
   path: ['operator', task],
   message: `${task} has not succeeded for ${server}, although nothing was wrong`,
   hint: 'a request must get a status from 200 to 299, and a command must exit with status 0',
-  notes: failure === undefined ? [] : `The last attempt: ${failure}`.split('\n'),
+  notes: [...new Set(failures.values())].flatMap((failure) => `An attempt: ${failure}`.split('\n')),
 });
+
+const adviceAboutLeader = ({ id }: Machine): string =>
+  `if ${id} always leads, write study: { leader: ${id} }, and it is never removed; if a leader must hand over first, write a command that does both`;
 
 const unrepeatable = (task: string) => ({
   message: `${task} has worked once, but fails if it is repeated`,

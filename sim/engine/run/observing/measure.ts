@@ -6,7 +6,7 @@ import { isClient } from '../../scenario/hosts.ts';
 import { runsProcesses } from '../../scenario/machines/spec.ts';
 import { fixedPaceOf, isOpen } from '../../scenario/open.ts';
 import { hasArgument, isGranted } from '../../scenario/slow-start.ts';
-import type { ClientAction, FaultKind } from '../../world/spec.ts';
+import type { FaultKind, FaultVariant } from '../../world/spec.ts';
 import type { World } from '../../world/world.ts';
 import { finishedRun, type Run } from '../build.ts';
 import { unhealthyIn } from '../judging/unhealthy.ts';
@@ -167,15 +167,16 @@ function writesUnderFaults({ faults, world, recorder, workload }: Run): number {
 function extentOfFaults({
   faults,
   world,
-}: Run): Pick<Measurements, 'longestFaultsUs' | 'clientFaults' | 'serverFaults' | 'clientActions'> {
+}: Run): Pick<Measurements, 'longestFaultsUs' | 'clientFaults' | 'serverFaults' | 'faultVariants'> {
   const longestFaultsUs: Partial<Record<FaultKind, number>> = {};
   const [clientFaults, serverFaults] = [new Set<FaultKind>(), new Set<FaultKind>()];
-  const clientActions = new Set<ClientAction>();
+  const variants = new Set<FaultVariant>();
   for (const { started, fromUs, toUs } of createFaultTimeline(faults.started, world.nowUs).faults) {
     if (!started.tookEffect()) continue;
     const { fault } = started.line;
     const { kind } = fault;
-    if (kind === 'client') clientActions.add(fault.action);
+    if (kind === 'client') variants.add(fault.action);
+    if (kind === 'disk') variants.add(fault.shape);
     // A fault that never ended has shown no recovery.
     if (toUs < world.nowUs) longestFaultsUs[kind] = Math.max(longestFaultsUs[kind] ?? 0, toUs - fromUs);
     for (const host of started.hosts) (isClient(host) ? clientFaults : serverFaults).add(kind);
@@ -184,7 +185,7 @@ function extentOfFaults({
     longestFaultsUs,
     ...(clientFaults.size > 0 && { clientFaults: [...clientFaults].sort() }),
     ...(serverFaults.size > 0 && { serverFaults: [...serverFaults].sort() }),
-    ...(clientActions.size > 0 && { clientActions: [...clientActions].sort() }),
+    ...(variants.size > 0 && { faultVariants: [...variants].sort() }),
   };
 }
 

@@ -23,8 +23,8 @@ export type MakeAttempt = (host: ProcessHost, attempt: TaskAttempt) => Promise<s
 export interface OperatorOrder extends Omit<TaskAttempt, 'leader'> {
   attempts: number;
   isDone: boolean;
-  /** What went wrong in the latest attempt that has failed. */
-  failure?: string;
+  /** For each member that has been asked in vain, what went wrong the last time. */
+  readonly failures: Map<HostId, string>;
 }
 
 export interface OperatorSetting {
@@ -111,7 +111,7 @@ export class Operator {
 
   /** A change of the members is repeated until it succeeds. A chore is given up once each member has been asked. */
   order(task: string, server: HostId): OperatorOrder {
-    const order = { task, server, attempts: 0, isDone: false };
+    const order = { task, server, attempts: 0, isDone: false, failures: new Map() };
     this.#orders.push(order);
     // The host must only be used in a turn of the operator.
     this.#host?.clock.after(0, () => void this.#work());
@@ -202,7 +202,7 @@ export class Operator {
     const timers = [
       // Ending the operator's program is the only way to end a command that hangs.
       host.clock.after(attemptMsMax, () => {
-        order.failure = `it was still running after ${attemptMsMax / 1000} s`;
+        order.failures.set(leader, `it was still running after ${attemptMsMax / 1000} s`);
         host.exit(0, pauseMsMin);
       }),
       host.clock.after(joinMs, () => task === 'add' && this.#start(machine)),
@@ -210,7 +210,7 @@ export class Operator {
     const failure = await this.#setting.makeAttempt(host, { task, server, leader });
     for (const timer of timers) timer.cancel();
     if (task === 'add') this.#start(machine);
-    if (failure !== undefined) order.failure = failure;
+    if (failure !== undefined) order.failures.set(leader, failure);
     host.log(failure === undefined ? `${task} has succeeded` : `${task} has failed`, { server });
     return failure === undefined;
   }
