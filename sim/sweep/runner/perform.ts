@@ -100,7 +100,7 @@ async function resultOf(
   // A remembered run has observed nothing.
   if (record === 'full' && runs.areRemembered && settings?.observe === undefined)
     return { outcome: (await runs.recorded()).outcome };
-  // Recording adds little to a run of executables, and saves a whole run if it fails.
+  // Recording adds about a quarter to a run of executables, and saves a whole run if it fails.
   if (record === 'lean' && catalogue.hasExecutables && runs.areRemembered)
     return { outcome: withoutRecord((await runs.recordedAnew()).outcome) };
   return { outcome: runs.knownFailure ?? (await run(seed, record)) };
