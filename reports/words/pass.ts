@@ -1,10 +1,9 @@
 /** A pass in a few plain sentences: what held, what was tried, and what it must not be taken for. `shown.ts` has the long account. */
 
 import { distinctBy } from '../../sim/check/collections.ts';
-import type { CheckTotals, FaultKind } from '../../sim/engine/index.ts';
+import type { CheckTotals, FaultKind, FaultVariant } from '../../sim/engine/index.ts';
 import { whyApplication } from '../../sim/engine/scenario/cluster.ts';
 import { singleFaultProgress } from '../../sim/engine/search/single-fault-phase.ts';
-import type { FaultVariant } from '../../sim/engine/world/spec.ts';
 import { counted, grouped } from '../numbers.ts';
 import type { Result } from '../result.ts';
 import { spoken } from '../style.ts';
