@@ -51,10 +51,11 @@ export class ClusterFiles {
     return parse(this.draft.text)?.machines ?? {};
   }
 
-  /** The URLs to which the scenario sends its requests, if it names some of these and no others. */
+  /** The URLs to which the scenario sends its requests, if it names only some of these. `skerry init` itself may have listed them all. */
   targetsAmong(origins: readonly string[]): string[] | undefined {
     const written: string[] = [parse(this.draft.text)?.workload?.target ?? []].flat();
-    return written.length > 0 && written.every((url) => origins.includes(url)) ? written : undefined;
+    const isChoice = written.length > 0 && written.length < origins.length;
+    return isChoice && written.every((url) => origins.includes(url)) ? written : undefined;
   }
 
   /** Whether the scenario has no machines, or a blank in place of a command. */

@@ -129,12 +129,13 @@ describe('the trial', () => {
     expect([path, notes!.join('\n')]).toEqual([['operator', 'snapshot'], expect.stringContaining(text)]);
   });
 
-  test('asks about a leader that cannot be removed, unless the scenario calls it fixed', async () => {
+  test('asks about a leader that cannot be removed, unless it is fixed or the search removes nobody', async () => {
     const primary = raft({ run: fixture('fixtures/fixed-primary') });
     const failure = (await failureOf(primary))!;
     expect(failure.hint).toContain('study: { leader: n1 }');
     expect(failure.notes!.join('\n')).toMatch(/400.*503/s);
     expect(await failureOf({ ...primary, study: { leader: 'n1' } })).toBeUndefined();
+    expect(await failureOf({ ...primary, without: ['members'] })).toBeUndefined();
   });
 
   test('rejects a change that fails if it is repeated', async () => {

@@ -22,6 +22,8 @@ describe.skipIf(process.platform === 'win32')('leading steps that compile (needs
       expect(countAfterLoad()).toBe(2);
       rmSync('server');
       expect(countAfterLoad()).toBe(3);
+      writeFileSync('libstore.so', '');
+      expect(countAfterLoad()).toBe(4);
     }));
 
   test('two commands that make classes do not cause each other to run again', () =>

@@ -1,5 +1,6 @@
 /** In the trial run before a sweep, has the operator do each of its tasks. One that fails without any fault is a mistake in the scenario. */
 import type { SetUpFailure } from '../../scenario/catalogue/workload.ts';
+import type { Scenario } from '../../scenario/scenario.ts';
 import type { Machine } from '../../world/machines/machine.ts';
 import type { Operator, OperatorOrder } from '../../world/machines/operator.ts';
 import type { Clients } from './clients.ts';
@@ -9,7 +10,12 @@ const [stepUs, taskUsMax] = [100_000, 60_000_000];
 const stayUs = 15_000_000;
 const outputLinesMax = 6;
 
-export async function tryOperator(clients: Clients, operator: Operator): Promise<SetUpFailure | undefined> {
+/** @param scenario with the faults that its sweep will have */
+export async function tryOperator(
+  clients: Clients,
+  operator: Operator,
+  { nemesis, without }: Scenario,
+): Promise<SetUpFailure | undefined> {
   const { world, faults } = clients.run;
   async function perform(task: string, { id }: Machine): Promise<OperatorOrder> {
     const [order, untilUs] = [operator.order(task, id), world.nowUs + taskUsMax];
@@ -44,7 +50,8 @@ export async function tryOperator(clients: Clients, operator: Operator): Promise
     if (!repeated.isDone) return { ...failureOf(repeated), ...unrepeatable(task) };
   }
   // The search also removes the leader, and must not blame a cluster that was never meant to do without it.
-  if (leader === undefined || faults.leader.isFixed(leader)) return undefined;
+  const isSearched = nemesis !== undefined && !without?.includes('members');
+  if (!isSearched || leader === undefined || faults.leader.isFixed(leader)) return undefined;
   world.programs.mayExit = (id) => id === leader.id;
   const removal = await perform('remove', leader);
   return removal.isDone ? undefined : { ...failureOf(removal), hint: adviceAboutLeader(leader) };

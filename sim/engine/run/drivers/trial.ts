@@ -30,14 +30,14 @@ const needsWrite = (scenario: Scenario): boolean =>
   scenario.expect.verdict === 'passed' &&
   scenario.atLeast.operations > 0;
 
-async function tryToWrite(clients: Clients): Promise<SetUpFailure | undefined> {
+async function tryToWrite(clients: Clients, scenario: Scenario): Promise<SetUpFailure | undefined> {
   const { isWrite, tryReads } = clients.run.workload;
   const first = isWrite && (await awaitFirstWrite(clients, isWrite));
   if (first === undefined || 'failure' in first) return first?.failure;
   const failure = await clients.on('c1', (host) => tryReads?.(clients.context, host, first.write));
   const { operator } = clients.run.world;
   if (operator === undefined || (failure !== undefined && !failure.isWarning)) return failure;
-  return (await tryOperator(clients, operator)) ?? failure;
+  return (await tryOperator(clients, operator, scenario)) ?? failure;
 }
 
 /** Lets the workload look for mistakes in a scenario. They become the run's `setUpFailure`. */
@@ -57,7 +57,7 @@ export const trialDriver = (scenario: Scenario, inspection?: TrialInspection): D
           ? slowSetUp
           : await clients.on('c1', (host) => workload.tryOut?.(clients.context, host));
       if (clients.setUpFailure === undefined && needsWrite(scenario))
-        clients.setUpFailure = await tryToWrite(clients);
+        clients.setUpFailure = await tryToWrite(clients, scenario);
       if (
         inspection !== undefined &&
         (clients.setUpFailure === undefined || clients.setUpFailure.isWarning)

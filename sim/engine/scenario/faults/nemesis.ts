@@ -109,7 +109,7 @@ export const nemesis = map({
   faults: faultList
     .prefault([...kindsDefault])
     .describe(
-      'The kinds of faults to choose from. The default respects `assumes`. With the default, or with `disk`, the syncs of programs also fail.',
+      'The kinds of faults to choose from. The default respects `assumes`. With the default, or with `disk` and `kill`, programs’ syncs also fail.',
     ),
   every: distribution
     .prefault({ dist: 'exponential', mean: '2s' })

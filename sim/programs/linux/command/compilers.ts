@@ -71,11 +71,11 @@ function onlyCompiles({ words, redirections }: SimpleCommand, folder: string): b
   return compiler.test(name) && !isOfProject && redirections.length === 0 && !/\$\(|`/.test(words.join(' '));
 }
 
-/** A class or a library that has appeared since the steps ran is the work of another command, such as that of a client. */
+/** A class that has appeared since the steps ran is the work of another command, such as that of a client. */
 const isCurrent = (recorded: Stamps | undefined, now: Stamps): boolean =>
   recorded !== undefined &&
   Object.entries(recorded).every(([file, stamp]) => now[file] === stamp) &&
-  Object.keys(now).every((file) => file in recorded || compiledFile.test(file));
+  Object.keys(now).every((file) => file in recorded || file.endsWith('.class'));
 
 /** Covers the sources of the project, and the files and folders that the steps name, among which is what they make. */
 function stampsOf(build: string, folder: string): Stamps {
