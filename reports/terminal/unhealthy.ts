@@ -109,7 +109,7 @@ export function deathLines(programs: Programs): string[] {
 /** One indented line for each address that could not be reached. Those that never could come first. */
 export function refusalLines(connections: readonly RefusedConnection[]): string[] {
   const fate = ({ to, result, wasAccepted }: RefusedConnection) =>
-    `${to} ${result === 'unknown' ? 'is no machine' : `refused the connection${wasAccepted ? ' at first' : ''}`}`;
+    `${to} ${result === 'unknown' ? 'is not a machine of this scenario' : `refused the connection${wasAccepted ? ' at first' : ''}`}`;
   const lastingFirst = connections.toSorted(
     (left, right) => Number(left.wasAccepted) - Number(right.wasAccepted),
   );

@@ -56,7 +56,7 @@ class Server {
   start(): void {
     const host = this.#host;
     host.on('status', () => {
-      if (!this.#members.includes(host.id)) throw new Refused(`${host.id} is no member`);
+      if (!this.#members.includes(host.id)) throw new Refused(`${host.id} is not a member`);
       return this.#status();
     });
     host.expose(() => capView.mark(this.#status()));

@@ -159,9 +159,9 @@ class Primary {
     return membersOf(this.#host.peers, this.copy.parts(type, key));
   }
 
-  /** @throws Refused this server does not serve clients, because it is no member */
+  /** @throws Refused this server does not serve clients, because it is not a member */
   serve(): void {
-    if (!this.#isMember) throw new Refused(`${this.#host.id} is no member`);
+    if (!this.#isMember) throw new Refused(`${this.#host.id} is not a member`);
   }
 
   prepare(asked: PartName): Prepared {

@@ -119,7 +119,10 @@ export class Interview {
     const count = await this.#prompts.line(
       'How many nodes are there?',
       String(earlier.length || 3),
-      (answer) => (/^[1-9]$/.test(answer) ? undefined : `Write a number from 1 to ${nodesMax}.`),
+      (answer) =>
+        /^[1-9]\d*$/.test(answer) && Number(answer) <= nodesMax
+          ? undefined
+          : `Write a number from 1 to ${nodesMax}.`,
     );
     // With another number of nodes, the names may belong to other commands.
     const nodes = earlier.length === Number(count) ? earlier : [];

@@ -99,7 +99,7 @@ export function launchesOf(
   const file = resolve(folder, run);
   if (isGoPath(file)) return [goLaunchAt(run, folder)];
   if (isLinuxFile(file))
-    throw new CommandError(`${run} is no program in JavaScript, nor the source of one in Go`);
+    throw new CommandError(`${run} is neither a JavaScript program nor the source of a Go program`);
   if (isFile(file) && !file.endsWith('.sh') && !/^#!.*sh\b/.test(headOf(file))) return [{ file }];
   if (!isCommand(run) && /\.([cm]?[jt]s|go)$/.test(run) && !isFile(resolve(folder, run.split(' ')[0]!)))
     throw missingFile(run, folder);

@@ -2,7 +2,7 @@
 
 import { existsSync } from 'node:fs';
 import { posix } from 'node:path';
-import { processEndName } from '../../engine/verdict/fatal-errors.ts';
+import { goPanicLine, processEndName, rustPanicLine } from '../../engine/verdict/fatal-errors.ts';
 import type { Refusal } from '../../sandbox/guards/unsupported.ts';
 import { diskErrorText, givingUpMs, mistakeText } from '../process/system/supervision.ts';
 import { programNameIn } from './command/names.ts';
@@ -94,9 +94,9 @@ export class Panics {
   #reportedUs = Number.NEGATIVE_INFINITY;
 
   noteLine(line: string, nowUs: number): void {
-    if (/^(panic|fatal error): /.test(line)) this.#goReason = line;
+    if (goPanicLine.test(line) || line.startsWith('fatal error: ')) this.#goReason = line;
     const isStackOfGo = this.#goReason !== undefined && /^goroutine \d+ /.test(line);
-    if (isStackOfGo || /^thread '.*'.* panicked at /.test(line)) this.#reportedUs = nowUs;
+    if (isStackOfGo || rustPanicLine.test(line)) this.#reportedUs = nowUs;
   }
 
   /** Whether a process that has just ended has done so with a panic. */

@@ -34,7 +34,13 @@ export async function loadCatalogue(
   }
   const { loadMachines } = await import('./machines.ts');
   const folder = resolve(options.module ?? options.from ?? '.');
-  let loaded = await loadMachines(catalogue, machines, folder, options.recorded, date);
+  const compilerOutputs = new Map<string, string>();
+  let loaded = await loadMachines(catalogue, machines, {
+    folder,
+    recorded: options.recorded ?? {},
+    date,
+    compilerOutputs,
+  });
   if (invariants !== undefined) {
     const { withInvariants } = await import('./invariant-modules.ts');
     loaded = { ...loaded, ...(await withInvariants(loaded, Object.values(invariants))) };
@@ -42,7 +48,7 @@ export async function loadCatalogue(
   const run = workload?.settings?.run;
   if (callsFunctions({ machines, workload })) {
     const { withFunctionCalls } = await import('./function-calls.ts');
-    loaded = { ...loaded, ...(await withFunctionCalls(loaded, workload?.settings)) };
+    loaded = { ...loaded, ...(await withFunctionCalls(loaded, workload?.settings ?? {}, compilerOutputs)) };
   } else if (typeof run === 'string') {
     const { withWorkloadModule } = await import('./workload-module.ts');
     loaded = { ...loaded, ...(await withWorkloadModule(loaded, run)) };
@@ -50,11 +56,11 @@ export async function loadCatalogue(
   const setup = workload?.settings?.setup;
   if (isMap(setup)) {
     const { withSetUpProgram } = await import('./set-up-program.ts');
-    loaded = { ...loaded, ...(await withSetUpProgram(loaded, setup)) };
+    loaded = { ...loaded, ...(await withSetUpProgram(loaded, setup, compilerOutputs)) };
   }
   if (operator !== undefined) {
     const { withOperator } = await import('./operator.ts');
-    loaded = { ...loaded, ...(await withOperator(loaded, operator, machines)) };
+    loaded = { ...loaded, ...(await withOperator(loaded, operator, machines, compilerOutputs)) };
   }
   const isOurs = !runsProcesses(machines) && !protocolsOf(machines).some(isModulePath);
   return isOurs ? loaded : withContractChecks(loaded);

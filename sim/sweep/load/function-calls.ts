@@ -4,6 +4,7 @@ import { programSchema } from '../../engine/scenario/machines/program.ts';
 import type { ProcessHost } from '../../engine/world/programs/process-host.ts';
 import { startClientProgram } from '../../programs/functions/client-program.ts';
 import { workloadsForPrograms } from '../../programs/functions/workloads.ts';
+import type { CompilerOutputs } from '../../programs/linux/command/compilers.ts';
 import { joinModules, type WithMachines } from './machines.ts';
 import { loadCommand } from './programs.ts';
 
@@ -13,11 +14,13 @@ import { loadCommand } from './programs.ts';
  */
 export async function withFunctionCalls(
   { catalogue, module }: WithMachines,
-  { run, env }: Readonly<Record<string, unknown>> = {},
+  { run, env }: Readonly<Record<string, unknown>>,
+  compilerOutputs: CompilerOutputs,
 ): Promise<WithMachines> {
   // Parsing the scenario reports what is wrong with these keys.
   const { data: spec } = programSchema.safeParse({ run, env });
-  const client = spec && (await loadCommand(spec, { folder: module.file }, ['workload', 'run']));
+  const client =
+    spec && (await loadCommand(spec, { folder: module.file, compilerOutputs }, ['workload', 'run']));
   const startClient = client && ((host: ProcessHost) => startClientProgram(client.start, host));
   const workloads = new Map(catalogue.workloads);
   for (const workload of workloadsForPrograms(catalogue.workloads, startClient))

@@ -81,23 +81,20 @@ async function loadEntry(name: string, spec: MachineSpec, context: EntryContext)
 
 /**
  * Adds what the named entries run to a catalogue.
- * @param folder the absolute path from which their files are named
  * @throws ModuleError a file is missing or has a syntax error
  */
 export async function loadMachines(
   base: Catalogue,
   machines: Machines,
-  folder: string,
-  recorded: Servers = {},
-  date?: string,
+  setting: Pick<EntryContext, 'folder' | 'recorded' | 'date' | 'compilerOutputs'>,
 ): Promise<WithMachines & { readonly services?: Servers }> {
   let catalogue = base;
   const sources: Sources[] = [];
   const roles = new Map<string, (spec: MachineSpec) => Role>();
   const services: Record<string, ServerFacts> = {};
-  const shared = { projects: new Map(), compilerOutputs: new Map() };
+  const shared = { ...setting, machines, projects: new Map() };
   for (const [name, spec] of Object.entries(machines)) {
-    const entry = await loadEntry(name, spec, { catalogue, machines, folder, recorded, date, ...shared });
+    const entry = await loadEntry(name, spec, { catalogue, ...shared });
     catalogue = entry.catalogue ?? catalogue;
     sources.push(...(entry.modules ?? []));
     if (entry.role !== undefined) roles.set(name, entry.role);
@@ -108,7 +105,7 @@ export async function loadMachines(
     parts.length === 0
       ? catalogue.checks
       : new Map([...catalogue.checks].map(([name, check]) => [name, perPart(check, parts)]));
-  const module = asOneModule(sources, folder);
+  const module = asOneModule(sources, setting.folder);
   const hasExecutables = Object.values(module.builds ?? {}).some(({ processor }) => processor !== undefined);
   return {
     catalogue: {

@@ -13,6 +13,7 @@ import { clientOn } from '../../http/client/on-machine.ts';
 import { excerptOf } from '../../http/messages.ts';
 import { typeOfBody } from '../../http/requests/fill.ts';
 import { runCommand } from '../../programs/functions/client-program.ts';
+import type { CompilerOutputs } from '../../programs/linux/command/compilers.ts';
 import { EntryError } from '../../sandbox/modules/module-error.ts';
 import { joinModules, type WithMachines } from './machines.ts';
 import { looksLikeRequest, requestIn } from './operator-task.ts';
@@ -28,6 +29,7 @@ export async function withOperator(
   { catalogue, module }: WithMachines,
   tasks: OperatorTasks,
   machines: Machines,
+  compilerOutputs: CompilerOutputs,
 ): Promise<WithMachines> {
   let joined = module;
   async function load(task: string, text: string): Promise<Perform> {
@@ -44,7 +46,7 @@ export async function withOperator(
       const message = 'this request does not say where it goes';
       throw new EntryError(text, { path: ['operator', task], code: 'syntax', message, hint });
     }
-    const setting = { folder: module.file, sleeps: true };
+    const setting = { folder: module.file, sleeps: true, compilerOutputs };
     const { start, modules } = await loadCommand(programSchema.parse({ run: text }), setting, [
       'operator',
       task,

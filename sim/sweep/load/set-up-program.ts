@@ -3,6 +3,7 @@ import type { ConfiguredWorkload } from '../../engine/scenario/catalogue/workloa
 import { programSchema } from '../../engine/scenario/machines/program.ts';
 import type { ProcessHost } from '../../engine/world/programs/process-host.ts';
 import { runSetUpProgram } from '../../programs/functions/client-program.ts';
+import type { CompilerOutputs } from '../../programs/linux/command/compilers.ts';
 import { joinModules, type WithMachines } from './machines.ts';
 import { loadCommand } from './programs.ts';
 
@@ -13,15 +14,13 @@ import { loadCommand } from './programs.ts';
 export async function withSetUpProgram(
   { catalogue, module }: WithMachines,
   setup: unknown,
+  compilerOutputs: CompilerOutputs,
 ): Promise<WithMachines> {
   // Parsing the scenario reports what is wrong with this key.
   const { data: spec } = programSchema.safeParse(setup);
   if (spec === undefined) return { catalogue, module };
-  const program = await loadCommand(spec, { folder: module.file, sleeps: true }, [
-    'workload',
-    'setup',
-    'run',
-  ]);
+  const setting = { folder: module.file, sleeps: true, compilerOutputs };
+  const program = await loadCommand(spec, setting, ['workload', 'setup', 'run']);
   const beginningWithIt = (workload: ConfiguredWorkload): ConfiguredWorkload => ({
     ...workload,
     async setUp(context, host) {

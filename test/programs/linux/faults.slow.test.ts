@@ -243,6 +243,7 @@ ${ending}`,
   test.each([
     ['exits with an error', 'sys.exit(1)', 'passed'],
     ['makes a mistake in Python', 'None.peers', 'failed'],
+    ['looks up a key that it lacks, in Python', '{}["peers"]', 'failed'],
     ['panics, as Go does', goPanic('panic: no such peer').replace('sync(); ', ''), 'failed'],
     [
       'panics, as Rust does',

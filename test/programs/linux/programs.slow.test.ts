@@ -53,6 +53,19 @@ describe.skipIf(!canRunExecutables)(`executables (${withoutExecutables})`, () =>
     expect([code, error]).toEqual([exitCodes.usage, expect.stringMatching(/DID=1.*DID=2.*both write twin/s)]);
   });
 
+  test.each([
+    'workload: { type: kv, run: COMMAND }',
+    'workload: { type: kv, run: ./a.out, setup: { run: COMMAND } }',
+    'operator: { snapshot: COMMAND }',
+  ])("a command that would overwrite a server's program is refused: %s", async (line) => {
+    for (const name of ['server', 'tool']) write(`shared/${name}.c`, 'int main(void) {}');
+    const machines = 'machines:\n  n: { run: cc server.c && ./a.out }\n';
+    const { error } = await once(
+      write('shared/skerry.yaml', machines + line.replace('COMMAND', 'cc tool.c && ./a.out')),
+    );
+    expect(error).toMatch(/server\.c.*tool\.c.*both write a\.out/s);
+  });
+
   describe('the end of a process', () => {
     test('an exit is reported as that, with the last output', async () => {
       const { code, out } = await once(

@@ -7,6 +7,7 @@ import { endOf, type Operation } from '../../../check/history.ts';
 import type { History, Violation } from '../../../check/index.ts';
 import { same } from '../../../check/plain.ts';
 import { progressCheck } from '../../scenario/progress-bound.ts';
+import { goPanicLine, rustPanicLine } from '../../verdict/fatal-errors.ts';
 import { TcpSocket } from '../../world/sockets/stream-socket.ts';
 import type { Run } from '../build.ts';
 import { withoutEscapes } from './unhealthy.ts';
@@ -66,13 +67,13 @@ export function isLost(violation: Violation, history: History, times: FaultTimes
 }
 
 /** How the runtimes of Go, Rust, Java and Python report a goroutine, task or thread that has died. */
-const panicLine = /^panic: |\bpanic serving |^thread '.*'.* panicked at |^Exception in thread /;
+const panicLines = [goPanicLine, /\bpanic serving /, rustPanicLine, /^Exception in thread /];
 const panicLengthMax = 200;
 
 /** The first panic in a program's standard error. Rust prints the reason on the next line, and Python after the traceback. */
 export function panicIn(stderr: readonly string[]): string | undefined {
   const lines = stderr.flatMap((line) => withoutEscapes(line).split('\n'));
-  const at = lines.findIndex((line) => panicLine.test(line));
+  const at = lines.findIndex((line) => panicLines.some((pattern) => pattern.test(line)));
   if (at < 0) return undefined;
   const rest = lines[at]!.endsWith(':') ? lines.slice(at + 1) : [];
   const reason = rest.filter((line) => !/^(\s|Traceback )/.test(line)).slice(0, 1);

@@ -123,7 +123,7 @@ export function misspeltPlaceholders(machines: Machines): Issue[] {
           text.slice(found.index).search(placeholder) === 0 ? undefined : placeholderLike(name, rest);
         if (meant === undefined || /^:/.test(rest)) return [];
         const written = `{${name}${rest}${end === '{' ? '…}' : end}`;
-        const message = `${written} is no placeholder, so the program gets it as it is`;
+        const message = `${written} is not a placeholder, so the program gets it as it is`;
         return [
           { path: ['machines', entry, ...at], code: 'no-effect', message, hint: `did you mean ${meant}?` },
         ];

@@ -49,7 +49,7 @@ export class RecordExchange {
     return Buffer.concat(placeholders);
   }
 
-  /** Returns the records that these bytes complete. What is no placeholder is returned as it is, for OpenSSL to judge. */
+  /** Returns the records that these bytes complete. Anything but a placeholder is returned as it is, for OpenSSL to judge. */
   receive(part: Buffer): Buffer[] {
     this.#incoming = Buffer.concat([this.#incoming, part]);
     const records: Buffer[] = [];

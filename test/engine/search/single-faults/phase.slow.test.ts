@@ -156,12 +156,14 @@ describe('the syncs that fail by default', () => {
   });
 
   test('also fail in ordinary seeds, but only on servers', async () => {
-    const victimsOf = async (system: object) => {
+    const outcomeOf = async (system: object) => {
       const nemesis = { every: '20ms', lasts: '10ms', targets: [['c1'], ['n']] };
-      return victimsIn(await (await phaseOf({ ...system, nemesis, duration: '2s' }, 'full')).run('2'));
+      return (await phaseOf({ ...system, nemesis, duration: '2s' }, 'full')).run('2');
     };
-    expect(await victimsOf(ofServer)).toContain('n');
-    expect(await victimsOf(ofClient)).not.toContain('c1');
+    const outcome = await outcomeOf(ofServer);
+    expect(victimsIn(outcome)).toContain('n');
+    expect(outcome.faultVariants).toContain('failed-sync');
+    expect(victimsIn(await outcomeOf(ofClient))).not.toContain('c1');
   });
 });
 
