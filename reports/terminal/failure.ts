@@ -1,6 +1,7 @@
 /** A failure in brief: its steps, and the few lines around them. `explanation.ts` has the long form, for replays and the verbose report. */
 
 import type { Finding } from '../../sim/engine/index.ts';
+import { testCheck } from '../../sim/engine/run/driver.ts';
 import { indented, type Style } from '../style.ts';
 import { exclusionTexts } from '../words/assumptions.ts';
 import { relianceTexts } from '../words/facts.ts';
@@ -40,9 +41,10 @@ export function lockAdviceTexts(finding: Finding): string[] {
   return cure !== undefined ? [`Usual fix: ${cure}`] : hint !== undefined ? [`Lost lease? ${hint}`] : [];
 }
 
-/** ` failed the check linearizable`, by the names that scenarios use. Empty if the violation has a name of its own, as a race has. */
+/** ` failed the check linearizable`, by the names that scenarios use. Empty if the violation has a name of its own, as a race has, or is an error of a test. */
 export function failedChecksText(finding: Pick<Finding, 'outcome' | 'run'>): string {
   const violations = violationsOf(finding);
-  if (violations.length === 0 || violations[0]!.cause?.kind !== undefined) return '';
+  const [first] = violations;
+  if (first === undefined || first.check === testCheck || first.cause?.kind !== undefined) return '';
   return ` failed the ${violations.length === 1 ? 'check' : 'checks'} ${listed(violations.map(({ check }) => check))}`;
 }

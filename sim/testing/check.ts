@@ -4,6 +4,7 @@ import { printableInColor, type SuggestedCommand } from '../../reports/index.ts'
 import { propertiesOf } from '../check/plain.ts';
 import { masked } from '../programs/secrets/secrets.ts';
 import { callingLocation, foreignFrames, type TestLocation } from './commands.ts';
+import { mustBeAwaited } from './current-test.ts';
 import type { Arbitrary, DrawnValues } from './draws.ts';
 import { GeneratedScenarios, hasArbitraries } from './generated-scenarios.ts';
 import type { InputOptions, ScenarioValue } from './input.ts';
@@ -114,8 +115,16 @@ export function assertHolds(
   options: AssertOptions &
     (Required<Pick<AssertOptions, 'workloads'>> | Required<Pick<AssertOptions, 'checks'>>),
 ): Promise<void>;
-export async function assertHolds(scenario: unknown, options: AssertOptions = {}): Promise<void> {
+export function assertHolds(scenario: unknown, options: AssertOptions = {}): Promise<void> {
   const location = callingLocation();
+  return mustBeAwaited('assertHolds', () => assertHoldsAt(location, scenario, options));
+}
+
+async function assertHoldsAt(
+  location: TestLocation,
+  scenario: unknown,
+  options: AssertOptions,
+): Promise<void> {
   checkOptionNames('options', options, optionsOfCheck);
   const kept = new KeptScenarios(location, scenario, options.set);
   const generated = hasArbitraries(scenario)

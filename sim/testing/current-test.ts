@@ -34,10 +34,36 @@ const reservedShare = 0.2;
 /** The state of Vitest's worker; undefined in other runners. */
 export const vitestWorker = (): Untyped => runners.__vitest_worker__;
 
+/** Vitest's task for the running test. Undefined in other runners, in hooks of suites, and while tests run concurrently. */
+function currentTask(): Untyped {
+  const { current } = vitestWorker() ?? {};
+  return current?.type === 'test' && !current.concurrent ? current : undefined;
+}
+
+/**
+ * Does some work for the running test, and fails that test if it would pass before the work is done. Other runners than Vitest do not
+ * tell when a test ends.
+ * @param name the function that the test has called
+ */
+export async function mustBeAwaited(name: string, work: () => Promise<void>): Promise<void> {
+  const task = currentTask();
+  // Its stack must lead to the line of the test.
+  const error = new TypeError(`the test has ended before ${name} has: return or await its promise`);
+  let isDone = false;
+  task?.context?.onTestFinished?.(() => {
+    if (!isDone && task.result?.state === 'pass') throw error;
+  });
+  try {
+    await work();
+  } finally {
+    isDone = true;
+  }
+}
+
 export function currentTest(location: TestLocation): CurrentTest {
   const { current } = vitestWorker() ?? {};
   const state = (runners[Symbol.for('expect-global')] ?? runners.expect)?.getState?.() ?? {};
-  const task = current?.type === 'test' && !current.concurrent ? current : undefined;
+  const task = currentTask();
   const known = task?.result?.errors?.length ?? 0;
   const lateMs = task?.timeout > 0 ? task.result?.startTime + (1 - reservedShare) * task.timeout : Infinity;
   const file = state.testPath === undefined ? (location.file ?? 'test') : near(state.testPath);

@@ -98,6 +98,13 @@ export class Objects {
     });
   }
 
+  /** Whether a machine has something in its `storage`, or has synced a file. */
+  get haveStored(): boolean {
+    return (
+      this.#context.world.disks.syncs > 0 || [...this.machines.values()].some(({ stored }) => stored.size > 0)
+    );
+  }
+
   /** Whether every link between machines that are running is open at both ends. */
   get areLinked(): boolean {
     return [...this.machines].every(([id, { dialled, ready }]) =>

@@ -81,7 +81,7 @@ export class ObjectTransport {
   call(target: HandleTarget, args: unknown[]): Promise<unknown> {
     const contents = { target, args: this.copyFor(target.owner, args) };
     const kind = this.kindCalled(`${methodName(target)}()`);
-    const result = this.#ask(target.owner, kind, contents, args.length === 1 ? args[0] : args);
+    const result = this.#ask(target.owner, kind, contents, args.length > 1 ? args : args[0]);
     // Whoever calls a listener ignores its result, and could not know that it has become a promise.
     if (target.origin !== undefined && typeof target.origin.value === 'function') result.catch(() => {});
     return result;
@@ -97,7 +97,12 @@ export class ObjectTransport {
 
   /** @param described what the trace shows of it */
   envelope(transport: Envelope['transport'], value: unknown, described: unknown): Envelope {
-    return new Envelope(transport, value, this.#running.world.observers.isTraced ? shown(described) : null);
+    // Reports would show a missing argument or result as null.
+    return new Envelope(
+      transport,
+      value,
+      this.#running.world.observers.isTraced ? shown(described === undefined ? {} : described) : null,
+    );
   }
 
   #noteUnknown(to: string, { name }: MessageKind): void {

@@ -13,7 +13,7 @@ import { minimal } from '../../engine/search/shrink/minimal.ts';
 import { asShrunk } from '../../engine/search/shrink/shrunk.ts';
 import { StepFaults, type StepPlan } from '../../engine/search/step-faults/step-faults.ts';
 import { hasOnlyWarnings } from '../../engine/search/sweep.ts';
-import { Crashed } from '../../programs/objects/crashed.ts';
+import type { TimedFault } from '../../engine/world/spec.ts';
 import type { Loaded } from '../../sweep/load/load.ts';
 import { foreignFrames } from '../commands.ts';
 import { type DrawnValues, Draws } from '../draws.ts';
@@ -22,7 +22,7 @@ import type { FaultName } from './options.ts';
 import type { Runner } from './runner.ts';
 import { RunningBody } from './running-body.ts';
 import { type ClientHost, ScenarioClients } from './scenario-clients.ts';
-import type { Search, ShrinkControl, TestRun } from './search.ts';
+import { crashesIn, type Search, type ShrinkControl, type TestRun } from './search.ts';
 import type { Sim } from './types.ts';
 
 type BodyRun = TestRun<StepPlan>;
@@ -58,7 +58,12 @@ export class BodySearch implements Search<StepPlan> {
     return Array.from({ length: to - from + 1 }, (_, index) => String(from + index));
   }
 
-  async run(testCase: TestCase<StepPlan>, record?: 'full'): Promise<BodyRun> {
+  run(testCase: TestCase<StepPlan>, record?: 'full'): Promise<BodyRun> {
+    return this.#run(testCase, record, false);
+  }
+
+  /** @param isMinimal whether the test is known to pass without any one fault of the plan */
+  async #run(testCase: TestCase<StepPlan>, record: 'full' | undefined, isMinimal: boolean): Promise<BodyRun> {
     const { scenario, catalogue } = this.#loaded;
     const parts: Parts = { draws: new Draws(testCase.drawn) };
     const outcome = await this.#runner.run(testCase.seed, async (pump, hooks) => {
@@ -66,6 +71,7 @@ export class BodySearch implements Search<StepPlan> {
       return (await runOnce(scenario, plainSeed(testCase.seed), catalogue, pump, options)).outcome;
     });
     const { draws, faults, body } = parts;
+    const needed = isMinimal ? (faults?.injected ?? []).filter(({ started }) => started.tookEffect()) : [];
     // A run that has passed must not keep its world alive.
     [parts.faults, parts.body] = [undefined, undefined];
     return {
@@ -75,9 +81,15 @@ export class BodySearch implements Search<StepPlan> {
       isCutShort: body?.isCutShort === true,
       isStuck: outcome.violations[0]?.check === testCheck && body?.isFinished === false,
       hadFaults: (faults?.plan.faults.length ?? 0) > 0,
+      hasStored: body?.objects.haveStored === true,
       draws,
       thrown: body?.thrown,
-      explain: this.#explain.bind(this, outcome, body?.repeated ?? []),
+      explain: this.#explain.bind(
+        this,
+        outcome,
+        body?.repeated ?? [],
+        needed.map(({ started }) => started.line),
+      ),
     };
   }
 
@@ -129,11 +141,12 @@ export class BodySearch implements Search<StepPlan> {
       onGain(run);
       return true;
     };
-    const removeFaults = async () => {
+    const removeFaults = async (): Promise<void> => {
       const { plan, ...rest } = best.testCase;
       if (plan === undefined) return;
       await minimal(plan.faults, (faults) => fails({ ...rest, plan: { ...plan, faults } }));
-      if (plan.paceUs > 0) await fails({ ...rest, plan: { ...best.testCase.plan!, paceUs: 0 } });
+      if (plan.paceUs > 0 && (await fails({ ...rest, plan: { ...best.testCase.plan!, paceUs: 0 } })))
+        await removeFaults();
     };
     const withValues = async (drawn: DrawnValues) => {
       for (const variant of this.variantsOf({ ...best.testCase, drawn }))
@@ -154,7 +167,7 @@ export class BodySearch implements Search<StepPlan> {
       () => runs >= 0.9 * shrinkBudget.runs || events >= 0.9 * shrinkBudget.events || isStopped(),
     );
     if (best.testCase.drawn !== drawn) await removeFaults();
-    return this.run(best.testCase, 'full');
+    return this.#run(best.testCase, 'full', !isSpent());
   }
 
   variantsOf(testCase: TestCase<StepPlan>): TestCase<StepPlan>[] {
@@ -172,7 +185,7 @@ export class BodySearch implements Search<StepPlan> {
   }
 
   whyInconclusive(runs: readonly BodyRun[]): string[] {
-    const crashes = runs.flatMap(({ thrown }) => (thrown?.error instanceof Crashed ? thrown.error : []));
+    const crashes = crashesIn(runs);
     const hasKill = ({ outcome }: BodyRun) => (outcome.faults.kill ?? 0) > 0;
     const hasNoOtherKill = crashes.length > 0 && runs.every((run) => run.isCutShort || !hasKill(run));
     if (crashes.length > cutShortShareMax * runs.length || hasNoOtherKill) {
@@ -193,12 +206,22 @@ export class BodySearch implements Search<StepPlan> {
     return runs.some(({ isCutShort }) => isCutShort) && this.whyInconclusive(runs).length > 0;
   }
 
-  /** @param repeated the parts of the history to leave out */
-  #explain(recorded: Outcome, repeated: readonly (readonly [number, number])[]): Finding {
+  /**
+   * @param repeated the parts of the history to leave out
+   * @param needed the faults without which the test passes. Those of the body are never among them, since they cannot be left out
+   */
+  #explain(
+    recorded: Outcome,
+    repeated: readonly (readonly [number, number])[],
+    needed: readonly TimedFault[],
+  ): Finding {
     const { scenario, catalogue } = this.#loaded;
-    const { history, faults, trace } = recorded.record!;
+    const { history, trace } = recorded.record!;
     const isShown = ({ call }: { call: number }) => repeated.every(([from, to]) => call < from || call >= to);
     const operations = history.filter(isShown).slice(-callsMax);
+    const pollsUs = new Set(history.filter((each) => !isShown(each)).map(({ callUs }) => callUs));
+    const isPoll = (event: TraceEvent) =>
+      event.type === 'operation' && event.stage === 'invoke' && pollsUs.has(event.atUs);
     const violations = recorded.violations.map((violation) =>
       violation.check === testCheck ? { ...violation, about: { operations } } : violation,
     );
@@ -208,10 +231,10 @@ export class BodySearch implements Search<StepPlan> {
       record: {
         ...recorded.record!,
         history: history.filter(isShown),
-        trace: trace.filter((event) => !isReset(event)),
+        trace: trace.filter((event) => !isReset(event) && !isPoll(event)),
       },
     };
-    const necessity = faults.map((line) => ({ line, isNeeded: true }));
+    const necessity = needed.map((line) => ({ line, isNeeded: true }));
     const shrunk = { ...asShrunk(scenario, outcome, outcome)!, necessity };
     const { excludedBy: _, ...finding } = buildFinding(scenario, outcome, catalogue, shrunk);
     return finding;

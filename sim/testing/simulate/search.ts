@@ -1,5 +1,6 @@
 /** What the two kinds of tests have in common: those whose body makes the calls, and those with a workload. */
 import type { Finding, Outcome } from '../../engine/index.ts';
+import { Crashed } from '../../programs/objects/crashed.ts';
 import type { Draws } from '../draws.ts';
 import type { TestCase } from '../saved-failures.ts';
 
@@ -14,6 +15,8 @@ export interface TestRun<Plan> {
   readonly isStuck: boolean;
   /** Whether a random fault has had an effect. */
   readonly hadFaults: boolean;
+  /** Whether a machine has written to its `storage`, or synced a file. */
+  readonly hasStored: boolean;
   readonly draws: Draws;
   /** The error that has ended it, if the body or a machine has thrown one. */
   readonly thrown: { readonly error: unknown } | undefined;
@@ -50,6 +53,10 @@ export const caseOf = <Plan>(seed: string): TestCase<Plan> => ({
   seed,
   drawn: { seed: seed.split('+')[0]!, paths: [] },
 });
+
+/** The errors of the runs that have ended because the body did not catch a crash. */
+export const crashesIn = (runs: readonly TestRun<unknown>[]): Crashed[] =>
+  runs.flatMap(({ thrown }) => (thrown?.error instanceof Crashed ? thrown.error : []));
 
 /** Whether a run is inconclusive for a reason that other seeds will not cure. */
 export const isHopeless = ({

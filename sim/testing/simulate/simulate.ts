@@ -1,7 +1,7 @@
 /** The function `simulate`. **Read this file first.** */
 import { currentHeartbeat } from '../../sandbox/guards/pump.ts';
 import { callingLocation, type TestLocation } from '../commands.ts';
-import { type CurrentTest, currentTest } from '../current-test.ts';
+import { type CurrentTest, currentTest, mustBeAwaited } from '../current-test.ts';
 import type { ObjectWorkloadName, ProtocolChoice, ServerOf } from '../names/types.ts';
 import { identityOf, SavedFailures } from '../saved-failures.ts';
 import { seedsFor } from '../seeds.ts';
@@ -68,14 +68,16 @@ export async function simulate(...given: unknown[]): Promise<void> {
     );
   const location = callingLocation();
   const property = callingProperty(location);
-  const parts = await prepare(
-    location,
-    currentTest(location),
-    options as AnyOptions,
-    body as (sim: Sim) => unknown,
-  );
-  const test = new SimulatedTest(parts);
-  await (property === undefined ? test.run() : test.runIn(property));
+  await mustBeAwaited('simulate', async () => {
+    const parts = await prepare(
+      location,
+      currentTest(location),
+      options as AnyOptions,
+      body as (sim: Sim) => unknown,
+    );
+    const test = new SimulatedTest(parts);
+    await (property === undefined ? test.run() : test.runIn(property));
+  });
 }
 
 /** @throws ScenarioError if the options are invalid */
@@ -115,6 +117,7 @@ export async function prepare(
     saved,
     seeds: chosen,
     seedsPerCall: typeof seeds === 'number' ? seeds : 1,
+    hasDefaultFaults: options.faults === undefined,
     warn: warnOnce,
   };
 }

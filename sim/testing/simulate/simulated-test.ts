@@ -7,6 +7,7 @@ import type { SavedFailures, TestCase } from '../saved-failures.ts';
 import { seedInFocus } from '../seeds.ts';
 import { warningsOfPass } from '../warnings.ts';
 import { failureError, inconclusiveError } from './failure.ts';
+import { gapTexts, uncheckedCrashTexts } from './gaps.ts';
 import { discard, discardedMax, type Property } from './property.ts';
 import type { Runner } from './runner.ts';
 import { caseOf, isHopeless, type Search, type TestRun } from './search.ts';
@@ -20,6 +21,8 @@ export interface TestParts<Plan> {
   readonly seeds: readonly string[];
   /** How many seeds each call of a property runs. */
   readonly seedsPerCall: number;
+  /** Whether the test leaves the choice of faults to skerry. */
+  readonly hasDefaultFaults: boolean;
   /** Tells the user something that does not fail the test. */
   warn(text: string): void;
 }
@@ -45,7 +48,7 @@ export class SimulatedTest<Plan> {
 
   /** @throws SimulationError */
   async run(): Promise<void> {
-    const { search, saved, loaded, location, seeds, warn } = this.#parts;
+    const { search, saved, loaded, location, seeds, hasDefaultFaults, warn } = this.#parts;
     if (seedInFocus() !== undefined) return this.#runInFocus(seeds[0]!);
     for (const testCase of saved.read(warn)) {
       const run = await this.#replay(testCase);
@@ -62,6 +65,7 @@ export class SimulatedTest<Plan> {
     const inconclusiveReasons = this.#whyInconclusive(runs);
     if (inconclusiveReasons.length > 0) throw inconclusiveError(location, inconclusiveReasons);
     await this.#compare(runs[0]!);
+    this.#warnOf(gapTexts(loaded.scenario, hasDefaultFaults, runs));
     for (const text of warningsOfPass(
       loaded,
       runs.map(({ outcome }) => outcome),
@@ -106,6 +110,7 @@ export class SimulatedTest<Plan> {
     if (failure !== undefined) discard();
     const isSettled = property.runs.length >= settledRuns && property.discardedInRow === 0;
     if (!isSettled) property.runs.push(...runs);
+    this.#warnOf(uncheckedCrashTexts(property.runs));
     const inconclusiveReasons = isSettled ? [] : this.#whyInconclusive(property.runs);
     const counts = (run: TestRun<Plan>) =>
       !this.#lacksFaults([run]) && !run.isCutShort && run.outcome.verdict !== 'inconclusive';
@@ -120,6 +125,11 @@ export class SimulatedTest<Plan> {
         ? inconclusiveReasons
         : [`${discardedMax} runs in a row had no fault with an effect, or ended at a crash`],
     );
+  }
+
+  #warnOf(gaps: readonly string[]): void {
+    const { runner, warn } = this.#parts;
+    for (const gap of gaps) warn(`"${runner.test.name}" ${gap}`);
   }
 
   async #tryOut(): Promise<void> {

@@ -1,7 +1,7 @@
 /** When a test passes, and what happens to a failure. */
 import { existsSync, writeFileSync } from 'node:fs';
 import * as fc from 'fast-check';
-import { describe, expect, test, vi } from 'vitest';
+import { describe, expect, onTestFinished, test, vi } from 'vitest';
 import type { Sim } from '../../../sim/testing/simulate/types.ts';
 import { calm, failure, Lab, passes } from './lab.ts';
 import { lateCopy } from './subjects.ts';
@@ -59,7 +59,74 @@ describe('a test that asks for faults', () => {
   });
 });
 
+describe('a pass warns', () => {
+  const warningsOf = async (...given: Parameters<Lab['simulate']>) => {
+    const lab = new Lab();
+    await lab.simulate(...given);
+    return lab.warnings;
+  };
+  /** An application that writes to a database on another machine. */
+  const writes = (onCrash?: () => void) => async (sim: Sim) => {
+    const [db] = await sim.machines('db', 1, ({ storage }) => ({ put: () => void storage.set('a', 1) }));
+    const [app] = await sim.machines('app', 1, () => ({ put: () => db.put().catch(() => {}) }));
+    await app.put().catch(onCrash);
+  };
+
+  test('of runs that have ended at a crash, unless the body catches that', async () => {
+    const options = { faults: ['kill', 'packet'] } as const;
+    expect(await warningsOf(options, writes())).toEqual([expect.stringContaining('app1 crashed during put')]);
+    expect(
+      await warningsOf(
+        options,
+        writes(() => {}),
+      ),
+    ).toEqual([]);
+  });
+
+  test('that stored data have met no crash, unless the test has chosen its faults', async () => {
+    expect(await warningsOf({}, writes())).toEqual([expect.stringContaining("'kill'")]);
+    expect(await warningsOf({ faults: ['packet'] }, writes())).toEqual([]);
+  });
+
+  test('that no message was sent, unless it has no faults of the network', async () => {
+    const body = async (sim: Sim) => (await sim.machines('n', 1, () => ({ get: () => 1 })))[0].get();
+    expect(await warningsOf({}, body)).toEqual([expect.stringContaining('no message')]);
+    expect(await warningsOf({ faults: ['pause'] }, body)).toEqual([]);
+  });
+});
+
 describe('a failure', () => {
+  test('only says that it needs the faults without which it has passed', async () => {
+    const body = async (sim: Sim) => {
+      sim.pause(await sim.machines('idle', 1, () => ({})));
+      await additions('add', true)(sim);
+    };
+    const lab = new Lab();
+    expect((await lab.failure({}, body)).message).toMatch(/This run needs the duplicated add[^,]*\.\n/);
+    vi.stubEnv('SKERRY_SEED', lab.saved[0]!.seed);
+    vi.spyOn(console, 'log').mockImplementation(() => {});
+    onTestFinished(() => void vi.unstubAllEnvs().restoreAllMocks());
+    expect((await failure({}, body)).message).not.toContain('needs');
+  });
+
+  test('shows the retry that has done the harm, and does not count the polls of eventually', async () => {
+    const { message } = await failure({ faults: ['kill'] }, async (sim) => {
+      const [db] = await sim.machines('db', 1, ({ storage }) => {
+        const seen = new Set<number>();
+        const total = () => storage.get('total') ?? 0;
+        const add = (id: number) =>
+          void (seen.has(id) || (seen.add(id) && storage.set('total', total() + 1)));
+        return { add, total };
+      });
+      const add = (id: number): Promise<void> => db.add(id).catch(() => add(id));
+      const [app] = await sim.machines('app', 1, () => ({ add }));
+      await app.add(7);
+      await sim.eventually(async () => expect(await db.total()).toBe(1));
+    });
+    expect(message.match(/app1 → db1: add/g)).toHaveLength(2);
+    expect(message).not.toMatch(/Left out|null/);
+  });
+
   test('looks like the error of the test, and has its smallest values and faults', async () => {
     const lab = new Lab();
     const error = await lab.failure({}, lateCopy.body(true));

@@ -1,6 +1,7 @@
 /** Everything that a slice could show, each with its distance from the violation. */
 
 import { countWhile, groupBy } from '../../../check/collections.ts';
+import { testCheck } from '../../run/driver.ts';
 import type { CounterexampleStep } from '../candidates.ts';
 import { fieldsOf } from '../notes.ts';
 import { isSignal } from '../socket-messages.ts';
@@ -48,6 +49,7 @@ export function partsOf(reading: ReadableRun): Part[] {
     startAtReplication(read, calls, distances, reading);
   }
   startAtErrorAnswers(distances, reading);
+  if (reading.scene.violation.check === testCheck) startAtLatestMessages(distances, reading);
   const turningPoints = startAtTurningPoints([...named.keys()], distances, reading);
   for (const { turn } of stops) distances.put(turn, weights.related);
   const stuck = firstStuckRequests(calls, reading);
@@ -199,6 +201,15 @@ function startAtTopic(
       (bearings.includes('id') ? weights.related : weights.background) + Math.floor(between / 3),
     );
   }
+}
+
+/** The assertion of a test does not say what it is about, so any message may matter, and the latest ones most. */
+function startAtLatestMessages(distances: Distances, { turns }: ReadableRun): void {
+  const requests = turns.messages.filter(
+    (message) => message.request === undefined && !isSignal(message.end),
+  );
+  for (const [later, request] of requests.toReversed().entries())
+    distances.put(request, weights.background + commonness(later + 1));
 }
 
 /** Rare messages are those of the paths that seldom run, where most bugs are. */
