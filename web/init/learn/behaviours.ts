@@ -239,10 +239,10 @@ export class BehaviourSearch {
 
   #extend(
     request: LearntRequest,
-    { step, fields, missed, seen: { read, changed, promise, lacks } }: RequestAttempt,
+    { step, fields, missed, seen: { read, changed, prospect, lacks } }: RequestAttempt,
   ): void {
     request.plainStep ??= request.step;
-    Object.assign(request, { step, read, changed, promise, lacks, fields: joined(request.fields, fields) });
+    Object.assign(request, { step, read, changed, prospect, lacks, fields: joined(request.fields, fields) });
     request.missed.push(...missed.filter((path) => !this.#tried.has(path.join('.'))));
   }
 

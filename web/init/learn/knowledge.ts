@@ -166,8 +166,8 @@ export interface LearntRequest {
   readonly read: readonly string[];
   /** The tables, keys and files that the request has changed. */
   readonly changed: readonly string[];
-  /** How likely it is to have a race that matters; see `promiseOf`. */
-  readonly promise: number;
+  /** How likely it is to have a race that matters; see `prospectOf`. */
+  readonly prospect: number;
   /** A capability that the request tried to use but that is not simulated. The request succeeded anyway. */
   readonly lacks?: MissingCapability | undefined;
   /** The fields that the learner filled in, with their values. */
@@ -192,8 +192,8 @@ export interface MissingCapability {
 export type RouteFeature = Pick<SentField, 'path'> & { readonly value?: unknown };
 
 /** Empty defaults for the observed properties of a `LearntRequest`, for requests whose effects do not matter. */
-export const unobserved = (): Pick<LearntRequest, 'read' | 'changed' | 'promise' | 'fields' | 'missed'> => ({
-  promise: 0,
+export const unobserved = (): Pick<LearntRequest, 'read' | 'changed' | 'prospect' | 'fields' | 'missed'> => ({
+  prospect: 0,
   read: [],
   changed: [],
   fields: [],

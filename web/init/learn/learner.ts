@@ -167,7 +167,7 @@ export class Learner {
       .filter(({ logsOut, step, isAuxiliary }) => !logsOut && !isAuxiliary && step.capture === undefined)
       .sort(
         (left, right) =>
-          Number(isWrite(right.route)) - Number(isWrite(left.route)) || right.promise - left.promise,
+          Number(isWrite(right.route)) - Number(isWrite(left.route)) || right.prospect - left.prospect,
       );
     for (const request of open) {
       const { route, step } = request;

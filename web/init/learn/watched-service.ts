@@ -205,7 +205,7 @@ export class WatchedService {
         .map((name) => name.slice(name.lastIndexOf('/') + 1));
     return {
       ...{ ...reads, response, error, printed, lacks, crash, bug },
-      promise: prospectOf(log),
+      prospect: prospectOf(log),
       emptyLookup: emptyLookupIn(log),
       mayBlameMock: suspectMockIn(log, [...printed, response?.text].join(), isMock) !== undefined,
       statements: log.flatMap(statementOf).sort(),

@@ -23,8 +23,8 @@ export interface Reaction extends Delivery, WatchedReads {
   readonly updated: readonly string[];
   /** Its statements and outgoing calls, by kind and table, and sorted. Requests that take the same path through a handler have the same. */
   readonly statements: readonly string[];
-  /** A score for how likely the request is to have a race that matters; see `promiseOf`. */
-  readonly promise: number;
+  /** A score for how likely the request is to have a race that matters; see `prospectOf`. */
+  readonly prospect: number;
   /** Whether an error could be due to the answer of a mock; see `suspectMockIn`. */
   readonly mayBlameMock: boolean;
   /** Its last statement to Postgres that has found no row, and whether it has read no table after that. */

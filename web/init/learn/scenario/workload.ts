@@ -160,7 +160,7 @@ export function workloadOf(
     );
     return { ...JSON.parse(text), ...(captures.length > 0 && { capture }) };
   };
-  // List each write right after the request that it depends on, with the same priority (`promise`). When a write is refused, a run first
+  // List each write right after the request that it depends on, with the same priority (`prospect`). When a write is refused, a run first
   // tries sending the one listed before it.
   const withFollowers = (request: LearntRequest): LearntRequest[] => [
     request,
@@ -185,7 +185,7 @@ export function workloadOf(
       subjects.set(flows[name].length > 1 ? `${name}/${steps.length}` : name, request);
       promises.set(
         name,
-        Math.max(request.promise, ...withFollowers(chain[0]!).map(({ promise }) => promise)),
+        Math.max(request.prospect, ...withFollowers(chain[0]!).map(({ prospect }) => prospect)),
       );
     };
     // Also list the write by itself, where it collides with more requests than inside a flow. The flow is still needed if the write

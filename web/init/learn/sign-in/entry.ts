@@ -23,7 +23,7 @@ export const learntFrom = (
   step,
   read: seen.read,
   changed: seen.changed,
-  promise: seen.promise,
+  prospect: seen.prospect,
   lacks: seen.lacks,
   fields,
   missed: [...missed],

@@ -38,7 +38,7 @@ export function reactionOf(
     ...deliveryOf(status, body, fields),
     ...{ read: [], written: [], changed: [], updated: [], statements: [], errors: [], printed: [] },
     ...{ lookups: [], missed: [], mismatches: new Map(), issues: [] },
-    ...{ isParsed: true, isEnumerated: false, claims: undefined, promise: 0, mayBlameMock: false },
+    ...{ isParsed: true, isEnumerated: false, claims: undefined, prospect: 0, mayBlameMock: false },
   };
 }
 

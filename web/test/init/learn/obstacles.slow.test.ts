@@ -53,9 +53,9 @@ test('a request that commits and then fails stays, unless a mock may be to blame
 
 test('the most promising requests are listed first', async () => {
   const flows = await flowsOf({
-    'POST /notes': doing({ promise: 0 }),
-    'PUT /stock': doing({ promise: 3 }),
-    'PUT /name': doing({ promise: 2 }),
+    'POST /notes': doing({ prospect: 0 }),
+    'PUT /stock': doing({ prospect: 3 }),
+    'PUT /name': doing({ prospect: 2 }),
   });
   expect(Object.keys(flows)).toEqual(['put-stock', 'put-name', 'post-notes']);
 });
