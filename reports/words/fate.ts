@@ -45,7 +45,7 @@ export function fateText({ sighting, run, timings, seeds, reason }: FailureFate)
       return `${cannotTell}: another ${run === 'search' ? 'seed' : 'timing'} has failed, but not when it was repeated, so the code is not deterministic`;
     case 'undecided':
       return reason?.type === 'interrupted'
-        ? `${cannotTell}: ${runNames[run]} was interrupted`
+        ? `${cannotTell}: ${run === 'search' ? `${gone}, but ` : ''}${runNames[run]} was interrupted`
         : `${cannotTell}: ${runNames[run]} was inconclusive${reason ? `: ${reasonText(reason)}` : ''}`;
   }
 }

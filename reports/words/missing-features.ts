@@ -15,7 +15,7 @@ const headings: Readonly<Record<MissingFeature['kind'], string>> = {
   'system-call': 'calls that returned an error because they are not simulated',
   option: 'options of system calls that were accepted, but have no effect',
   processor:
-    'this processor cannot hide its random numbers, so if a program uses them, its runs do not repeat (--check-determinism tells)',
+    'few programs take random numbers straight from the processor, but here their runs would not repeat (--check-determinism tells)',
   'thread-switches': 'no run paused threads at their locks, so races between critical sections go unnoticed',
   'unlocked-memory':
     'threads only switched at system calls and locks, so races on unprotected memory go unnoticed',

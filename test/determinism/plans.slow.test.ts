@@ -15,7 +15,7 @@ import { calledFunctions } from '../../sim/engine/scenario/called-functions.ts';
 import { faultKinds, faultPages } from '../../sim/engine/scenario/faults/kinds.ts';
 import { runGuarded } from '../../sim/sandbox/harness/guarded.ts';
 import { loadScenario } from '../../sim/sweep/load/load.ts';
-import { isRelease } from '../release.ts';
+import { isRelease, repetitions } from '../release.ts';
 import { expectLaw, loaded, seedsOfStrategies } from './plan-law.ts';
 import { root } from './runs.ts';
 
@@ -82,7 +82,7 @@ test.each(faultKinds.filter((kind) => !['clock', 'dns', 'chore'].includes(kind))
   async (kind) => {
     const { at: _, ...fault } = parse(faultPages.get(kind)!.examples[0]!);
     const subject = await loaded({ protocol: 'raft', spares: 2, duration: '2s', faults: [fault] });
-    await expectLaw(subject, someSeeds(kind === 'kill' ? 12 : 3));
+    await expectLaw(subject, someSeeds(repetitions(kind === 'kill' ? 12 : 3)));
   },
 );
 

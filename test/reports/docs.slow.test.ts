@@ -201,13 +201,8 @@ describe.each(pages)('%s', (page) => {
       /^web\/|(machines|requests|programs)\.md$/.test(page) ||
       (page === 'README.md' && /skerry (init|run)$/.test(line));
     const skip = needsPostgres && !(hasPackages && hasServers);
-    // Later fences may change the files that init writes, so it always runs. So do try and single seeds, which take only seconds.
-    if (
-      !isRelease &&
-      !update &&
-      page !== 'README.md' &&
-      !/^npx skerry (init|try|run .*--seeds 1$)/.test(line)
-    ) {
+    // Later fences may change the files that init writes, so it always runs. So does try, which takes only seconds.
+    if (!isRelease && !update && page !== 'README.md' && !/^npx skerry (init|try)/.test(line)) {
       const words = argumentsOfRun(line);
       // Each scenario is validated once for each page.
       if (words === undefined || validated.has(words[1]!)) continue;

@@ -36,6 +36,12 @@ test.each([
   );
 });
 
+test('a long sweep that has found a failure says how to end it', () => {
+  const long = { ...standing, elapsedMs: 100_000 };
+  expect(progressLine(long, 200, false)).toContain('--bail');
+  expect(progressLine({ ...long, failures: 0 }, 200, false)).not.toContain('--bail');
+});
+
 test('an expected failure is found', () => {
   expect(progressLine({ ...standing, isFailureExpected: true }, 200, false)).toContain('   1 found   ');
 });

@@ -9,13 +9,15 @@ const folder = realpathSync(mkdtempSync(join(tmpdir(), 'skerry-plugin-')));
 afterAll(() => rmSync(folder, { recursive: true }));
 
 const files = {
-  'vitest.config.mjs':
-    "import { skerry } from 'skerry/vitest-plugin';\nexport default { plugins: [skerry()] };",
+  // Vitest does not transform an installed package, but it takes a linked one for source code.
+  'vitest.config.mjs': `import { skerry } from 'skerry/vitest-plugin';
+export default { plugins: [skerry()], test: { server: { deps: { external: [/\\/dist\\/[^/]+\\.js$/] } } } };`,
   'store.test.mjs': `import { assertHolds } from 'skerry';
 import { test } from 'vitest';
 test('the store holds', { timeout: 60_000 }, () => assertHolds('store.yaml', { seeds: 2 }));`,
   'store.yaml': 'extends: ./base.scenario.ts',
-  'base.scenario.ts': "import { nodes } from './size.ts';\nexport default { protocol: './store.ts', nodes };",
+  'base.scenario.ts':
+    "import { nodes } from './size.ts';\nexport default { protocol: './store.ts', nodes, duration: '1s', faults: [], checks: ['linearizable'] };",
   'size.ts': 'export const nodes = 3;',
   'store.ts': "export { protocol } from './inner.ts';",
   'inner.ts': "export { raft as protocol } from 'skerry/protocols/raft';",

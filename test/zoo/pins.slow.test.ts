@@ -3,19 +3,10 @@
 import { expect, test } from 'vitest';
 import { shortForm } from '../../sim/engine/scenario/machines/spec.ts';
 import { loadedNamed } from '../determinism/runs.ts';
-import { failingRun, pinnedRun } from './pins.ts';
+import { failingRun, foldersWithBugs, pinnedRun } from './pins.ts';
 import { loadedIn } from './zoo.ts';
 
-const folders = [
-  'demo',
-  'lessons',
-  'presets',
-  'programs',
-  'programs/proper-lockfile',
-  'programs/yjs',
-  'regressions',
-];
-const failing = (await Promise.all(folders.map(loadedIn)))
+const failing = (await Promise.all(foldersWithBugs.map(loadedIn)))
   .flat()
   .filter(({ scenario }) => scenario.expect.verdict === 'failed');
 

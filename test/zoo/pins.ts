@@ -8,6 +8,17 @@ import { seedsToFailure } from '../../sim/engine/search/seeds.ts';
 import { runGuarded } from '../../sim/sandbox/harness/guarded.ts';
 import type { Loaded } from '../../sim/sweep/load/load.ts';
 
+/** The folders besides the zoo in which some scenarios expect a failure. */
+export const foldersWithBugs = [
+  'demo',
+  'lessons',
+  'presets',
+  'programs',
+  'programs/proper-lockfile',
+  'programs/yjs',
+  'regressions',
+];
+
 type Subject = Pick<Loaded, 'name' | 'file' | 'scenario' | 'catalogue'>;
 
 /**

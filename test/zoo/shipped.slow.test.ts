@@ -1,18 +1,24 @@
 /** Every scenario that comes with skerry gets the verdict that it expects from `skerry run`, with its pinned seeds and one more. */
+import { readFileSync } from 'node:fs';
+import { dirname } from 'node:path';
 import { expect, test } from 'vitest';
 import { exitCodes } from '../../sim/cli/exit.ts';
 import { builtInScenarios } from '../../sim/sweep/load/scenario-files.ts';
 import { workplace } from '../cli/skerry.ts';
 import { isRelease } from '../release.ts';
+import { foldersWithBugs } from './pins.ts';
 
 const { skerry } = workplace();
 
+const hasPinnedBug = (name: string, file: string) =>
+  ['zoo', ...foldersWithBugs].includes(dirname(name)) && /^expect:.*failed/m.test(readFileSync(file, 'utf8'));
+
 // Those that need other people's packages or servers are run in `test/packages`.
 const names = (await builtInScenarios())
-  .map(({ name }) => name)
-  .filter((name) => !name.startsWith('packages/'))
-  // `known-bad.ts` already judges the pinned seed of each of these.
-  .filter((name, index) => isRelease || !name.startsWith('zoo/') || index % 12 === 0);
+  .filter(({ name }) => !name.startsWith('packages/'))
+  // `known-bad.ts` and `pins.slow.test.ts` already find each of these bugs.
+  .filter(({ name, file }, index) => isRelease || !hasPinnedBug(name, file) || index % 40 === 0)
+  .map(({ name }) => name);
 
 test.each(names)('%s', async (name) => {
   // The scenarios take turns with the strategies. A single short run may show too little, and only a count of seeds lets the sweep go on then.

@@ -1,6 +1,7 @@
 /** `skerry replay`: repeats one run, from a failure file or by its seed, and explains its failure. */
 
 import { logLines, printable, type ReportedFinding, stateText, statusOf } from '../../../reports/index.ts';
+import { counted } from '../../../reports/numbers.ts';
 import { buildFinding, judgeSweep, operationLine, type Shrunk, type Sweep } from '../../engine/index.ts';
 import { effortDefault } from '../../engine/search/effort.ts';
 import { fileTrouble, UsageError } from '../../platform/usage-error.ts';
@@ -15,6 +16,7 @@ import { withReplies } from '../../sweep/runner/recorded-replies.ts';
 import {
   missesLockPauses,
   type NamedRun,
+  type ReplayProgress,
   type ReproduceOptions,
   type Reproduction,
   reproduce,
@@ -225,6 +227,11 @@ function shrunkRunWanted(
 const isRegression = ({ failure, loaded }: NamedRun): boolean =>
   failure === undefined && loaded.scenario.regression !== undefined;
 
+const progressText = (progress: ReplayProgress): string =>
+  progress.run === 'timing'
+    ? 'replaying with other timings, since the saved one no longer shows it'
+    : `replaying has not shown it; searching the scenario, ${counted(progress.seeds, 'seed')} so far`;
+
 async function showResult(
   subject: NamedRun,
   options: ReproduceOptions,
@@ -236,9 +243,11 @@ async function showResult(
   // The other timings have about as much effort again.
   const effort = (context.effort ?? effortDefault) / 2;
   const search = { seeds: seedsDefault, effort, acceptedFindings: await loadAcceptedFindings() };
-  const reproduction = await withProgress('replaying the run', context.terminal, (stop) =>
-    reproduce(subject, makingWayForShrinking(previewing({ ...options, search }, subject, context), stop)),
-  );
+  const reproduction = await withProgress('replaying the run', context.terminal, (stop, show) => {
+    const onProgress = (progress: ReplayProgress) => show(progressText(progress));
+    const watched = previewing({ ...options, search, onProgress }, subject, context);
+    return reproduce(subject, makingWayForShrinking(watched, stop));
+  });
   const { loaded, outcome, shrunkRun, fate, nondeterministic } = reproduction;
   if (missesLockPauses(subject.failure, outcome))
     context.terminal.say(

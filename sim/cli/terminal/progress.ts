@@ -6,6 +6,8 @@ import type { Terminal } from './terminal.ts';
 const redrawMs = 100;
 const lineMs = 10_000;
 const barWidth = 16;
+/** If a sweep has found a failure and has longer than this to go, its line says how to end it. */
+const longWaitMs = 60_000;
 
 /** The state of a sweep. */
 export interface Standing {
@@ -28,7 +30,7 @@ export interface Standing {
   readonly activity?: string;
 }
 
-/** One line of at most `columns` characters. To fit, it drops the rate, then the bar, then the start of the name. */
+/** One line of at most `columns` characters. To fit, it drops the rate, the bar, any advice, and then the start of the name. */
 export function progressLine(standing: Standing, columns: number, withBar: boolean): string {
   const { scenario, position, done, total, part, events, failures, isFailureExpected, elapsedMs } = standing;
   const [index, count] = position;
@@ -44,6 +46,8 @@ export function progressLine(standing: Standing, columns: number, withBar: boole
   const failed = isFailureExpected ? `${grouped(failures)} found` : counted(failures, 'failure');
   const start = withBar ? [bar(part)] : [];
   const end = left === undefined ? [] : [`${duration(left)} left`];
+  const isWaitOptional = failures > 0 && !isFailureExpected && (left ?? 0) > longWaitMs;
+  const advice = isWaitOptional ? ['(Ctrl-C or --bail stops early)'] : [];
   if (standing.activity) {
     // How many seeds there are is only known after the first.
     const line = [
@@ -53,8 +57,9 @@ export function progressLine(standing: Standing, columns: number, withBar: boole
     return line.length <= columns ? line : `${line.slice(0, columns - 1)}…`;
   }
   const layouts = [
-    [...start, name, seeds, rate, failed, ...end],
-    [...start, name, seeds, failed, ...end],
+    [...start, name, seeds, rate, failed, ...end, ...advice],
+    [...start, name, seeds, failed, ...end, ...advice],
+    [name, seeds, failed, ...end, ...advice],
     [name, seeds, failed, ...end],
   ].map((parts) => parts.join('   '));
   const shortest = layouts.at(-1)!;
@@ -188,16 +193,20 @@ export const whileDoing: typeof withProgress = (activity, terminal, task) => {
   return withProgress(activity, terminal, task);
 };
 
-/** Shows what a task is doing, and for how long, until it ends or calls `stop`. */
+/** Shows what a task is doing, and for how long, until it ends or calls `stop`. With `show`, it names another activity. */
 export function withProgress<T>(
   activity: string,
   terminal: Terminal,
-  task: (stop: () => void) => Promise<T>,
+  task: (stop: () => void, show: (activity: string) => void) => Promise<T>,
 ): Promise<T> {
   const startMs = performance.now();
-  const line = new ProgressLine(
-    terminal,
-    () => `${activity}   ${Math.floor((performance.now() - startMs) / 1000)}s`,
-  );
-  return task(() => line.stop()).finally(() => line.stop());
+  let shown = activity;
+  const line = new ProgressLine(terminal, () => {
+    const text = `${shown}   ${Math.floor((performance.now() - startMs) / 1000)}s`;
+    return terminal.isLive ? text.slice(0, terminal.sayColumns - 1) : text;
+  });
+  const show = (next: string) => {
+    shown = next;
+  };
+  return task(() => line.stop(), show).finally(() => line.stop());
 }

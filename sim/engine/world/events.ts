@@ -117,6 +117,8 @@ export interface LostWrites {
   readonly count: number;
   /** Set if the whole file is gone, because it was in a folder such as /dev/shm. */
   readonly wasInMemory?: true;
+  /** Its former name, if it was renamed before these writes had been synced. */
+  readonly writtenAs?: string;
 }
 
 /** What happened on one machine, by type. */

@@ -46,15 +46,22 @@ export interface OrdinarySearch {
   readonly unrepeatable?: Nondeterminism;
 }
 
-/** Undefined if it is not known in which scenario the failure was found. */
+/**
+ * Undefined if it is not known in which scenario the failure was found.
+ * @param onSeeds is told how many seeds have ended, from 0
+ */
 export async function searchScenario(
   subject: NamedRun,
   plan: SearchPlan,
   options: AttemptOptions,
+  onSeeds: (count: number) => void,
 ): Promise<OrdinarySearch | undefined> {
   const loaded = await originOf(subject);
   if (loaded === undefined || loaded.scenario.regression !== undefined) return undefined;
-  const search = await unlessInterrupted(searchSeeds(subject, expectingPass(loaded), plan, options), options);
+  let count = 0;
+  onSeeds(count);
+  const searching = searchSeeds(subject, expectingPass(loaded), plan, options, () => onSeeds(++count));
+  const search = await unlessInterrupted(searching, options);
   return search ?? { sighting: 'undecided', passed: 0, inconclusiveReasons: [{ type: 'interrupted' }] };
 }
 
@@ -76,6 +83,7 @@ async function searchSeeds(
   loaded: Loaded,
   { seeds: count, effort, acceptedFindings }: SearchPlan,
   options: AttemptOptions,
+  onOutcome: () => void,
 ): Promise<OrdinarySearch> {
   const { scenario } = loaded;
   const { pool, watchdogMs, signal } = options;
@@ -93,6 +101,7 @@ async function searchSeeds(
     branches: gainsFromBranches(scenario),
     untilFailure: true,
     isTolerated,
+    onOutcome,
   });
   signal.throwIfAborted();
   const passed = outcomes.filter(({ verdict }) => verdict === 'passed').length;

@@ -69,6 +69,9 @@ export async function failingRun(loaded: Loaded, { pool, signal }: AttemptOption
   return sighting === 'same' || sighting === 'hidden' ? original : loaded;
 }
 
+/** Where a replay looks for a failure that its saved runs no longer show, and how many seeds of its scenario have ended. */
+export type ReplayProgress = { readonly run: 'timing' } | { readonly run: 'search'; readonly seeds: number };
+
 export interface ReproduceOptions {
   /**
    * Which shrunk run explains the failure. `stored`: the one in the failure file, if it still fails. `any`: that one, or else a
@@ -79,6 +82,7 @@ export interface ReproduceOptions {
   shrink(loaded: Loaded, outcome: Outcome): Promise<Shrunk | undefined>;
   /** With this, a failure that seems to be fixed is also looked for in the scenario in which it was found. */
   readonly search?: SearchPlan | undefined;
+  onProgress?(progress: ReplayProgress): void;
   readonly signal: AbortSignal;
   readonly pool: JobRunner;
   readonly watchdogMs?: number | undefined;
@@ -192,12 +196,15 @@ async function searchFor(subject: NamedRun, options: ReproduceOptions): Promise<
   // A command that looks inside a failure must not be led away to another one.
   const staysWithOriginal = original?.sighting === 'same' && ['none', 'stored'].includes(options.shrunk);
   const triesTimings = isMissed && hasTimings(shortest.loaded.scenario) && !hasSeed && !staysWithOriginal;
+  if (triesTimings) options.onProgress?.({ run: 'timing' });
   const timings = triesTimings ? await otherTimings(subject, shortest, options) : undefined;
   const seemsFixed =
     timings?.sighting === 'none' && [shrunk, original].every((run) => (run?.sighting ?? 'none') === 'none');
   // The one other timing of an experiment is a search of all its schedules.
   const plan = seemsFixed && !methodOf(shortest.loaded).isMinimal ? options.search : undefined;
-  return { shrunk, original, timings, ordinary: plan && (await searchScenario(subject, plan, options)) };
+  const onSeeds = (seeds: number) => options.onProgress?.({ run: 'search', seeds });
+  const ordinary = plan && (await searchScenario(subject, plan, options, onSeeds));
+  return { shrunk, original, timings, ordinary };
 }
 
 /** Whether the recorded runs of a failure could pause threads at their locks, whereas this repeat could not. */

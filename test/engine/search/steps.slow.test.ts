@@ -10,6 +10,7 @@ import { isBranch } from '../../../sim/engine/search/seed.ts';
 import { listStrategies, seedsBetween } from '../../../sim/engine/search/seeds.ts';
 import { loadScenario, type Protocol, sweep, type Workload } from '../../../sim/main.ts';
 import { runGuarded } from '../../../sim/sandbox/harness/guarded.ts';
+import { repetitions } from '../../release.ts';
 import { subject } from './production/runs.ts';
 
 const raft = { ...builtIn };
@@ -181,7 +182,7 @@ describe('branches', () => {
       for (let seed = 5; seed < 100; seed += 1) branches.add({ seed: `${seed}`, verdict: 'passed' });
       const seeds = branches.take(6);
       expect(seeds).toHaveLength(6);
-      for (const seed of seeds) {
+      for (const seed of seeds.slice(0, repetitions(6))) {
         const run = await runGuarded(scenario, seed, catalogue, options);
         expect(
           firstDifference(run, await runGuarded(planOf(scenario, run), seed, catalogue, options)),

@@ -1,5 +1,6 @@
 /** Faults without a time, in a system of programs. */
 import { expect, test } from 'vitest';
+import { isRelease } from '../../release.ts';
 import { fixture, phaseOf } from './single-faults/phase.ts';
 
 test('a fault for any one server never hits the balancer in front of them, and nothing blames a nemesis', async () => {
@@ -13,6 +14,7 @@ test('a fault for any one server never hits the balancer in front of them, and n
       workload: {
         model: 'kv',
         target: 'http://lb',
+        clients: 1,
         requests: { get: 'GET /get/{key}', put: 'PUT /put/{key}/{value}' },
       },
       faults: [{ for: '200ms', kill: 'one' }],
@@ -20,7 +22,7 @@ test('a fault for any one server never hits the balancer in front of them, and n
     'full',
   );
   const victims = new Set<string>();
-  for (let seed = 1; seed <= 16; seed += 1) {
+  for (let seed = 1; seed <= 16 && (isRelease || victims.size < 3); seed += 1) {
     const { record, undirected } = await run(String(seed));
     for (const host of record!.hits[0]!.hosts) victims.add(host);
     expect(undirected).toBeUndefined();

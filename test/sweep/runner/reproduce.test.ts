@@ -7,7 +7,7 @@ import { isGone } from '../../../sim/sweep/findings/fate.ts';
 import { runFully } from '../../../sim/sweep/runner/one-run.ts';
 import type { SearchPlan } from '../../../sim/sweep/runner/ordinary-search.ts';
 import { callingThread } from '../../../sim/sweep/runner/perform.ts';
-import { reproduce, sourceOf } from '../../../sim/sweep/runner/reproduce.ts';
+import { type ReplayProgress, reproduce, sourceOf } from '../../../sim/sweep/runner/reproduce.ts';
 import type { JobRunner } from '../../../sim/sweep/runner/worker-pool.ts';
 import { loadInput } from '../../../sim/testing/input.ts';
 
@@ -80,14 +80,16 @@ async function replayed(
     return 'finished';
   };
   const shrink = vi.fn(async () => undefined);
+  const progress: ReplayProgress[] = [];
   const result = await reproduce(named, {
+    onProgress: (next) => progress.push(next),
     shrunk: 'any',
     shrink,
     search,
     pool: { run },
     signal: interruption.signal,
   });
-  return { ...result, shrink, text: fateText(result.fate!) };
+  return { ...result, shrink, progress, text: fateText(result.fate!) };
 }
 
 const withRuns = (outcomes: Record<string, Outcome>) => replayed((seed) => outcomes[seed]);
@@ -113,6 +115,16 @@ describe('before a failure is called fixed, its scenario is searched', () => {
 
   test('a true fix passes that too', async () => {
     expect((await searched(() => undefined)).text).toMatch(/^fixed: .* has passed 20 seeds/);
+  });
+
+  test('the replay tells how far it has got', async () => {
+    const { progress } = await searched(() => undefined);
+    expect([progress[0], progress.at(-1)]).toEqual([{ run: 'timing' }, { run: 'search', seeds: 20 }]);
+  });
+
+  test('an interrupt keeps what the timings have shown', async () => {
+    const { text } = await searched((seed, { interrupt }) => void (inSeed7(saved)(seed) && interrupt()));
+    expect(text).toMatch(/^cannot tell .* 20 other timings/);
   });
 
   test('half a fix does not', async () => {

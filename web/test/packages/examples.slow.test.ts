@@ -11,6 +11,9 @@ import { isRelease } from '../../../test/release.ts';
 import { commandsOf, fencesOf } from '../../../test/reports/fences.ts';
 import { wording } from '../wording.ts';
 
+/** Its searches take minutes. CI only runs the first one up to its first finding, and `http/recovery.slow.test.ts` takes a smaller saga through the rest. */
+const saga = 'order-saga';
+
 const jsonIn = (file: string) => JSON.parse(readFileSync(file, 'utf8'));
 const { folder } = workplace();
 
@@ -61,6 +64,11 @@ describe.each(readdirSync('web/examples').filter((name) => existsSync(`web/examp
         expect(run('git init', folder).status).toBe(0);
         const searches = commands.filter(({ line }) => line.startsWith('npm test'));
         expect(searches.map(({ line }) => line)).toEqual([searches[0]!.line, searches[0]!.line]);
+        if (name === saga && !isRelease) {
+          const { status, stdout } = run(`${searches[0]!.line} --bail`, copy);
+          expect([status, stdout]).toEqual([1, expect.stringContaining('Repeated effect')]);
+          return expect(run('git apply fix.patch', copy).status).toBe(0);
+        }
         for (const command of commands) {
           const { status, stdout, stderr } = run(
             isRelease ? command.line : command.line.replace(/--seeds \d+/, '--seeds 1'),

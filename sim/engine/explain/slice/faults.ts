@@ -1,7 +1,7 @@
 import { groupBy } from '../../../check/collections.ts';
 import { isFinalFault } from '../../run/phases/final-faults.ts';
 import { writtenBackUntilUs } from '../../world/disk/write-back.ts';
-import type { TraceEvent } from '../../world/events.ts';
+import type { LostWrites, TraceEvent } from '../../world/events.ts';
 import { isRequest } from '../../world/fault-traits.ts';
 import { decisivePackets, unhealedAt } from '../candidates.ts';
 import { packetHitBy, packetStep } from '../fault-effects.ts';
@@ -199,10 +199,10 @@ export function partsOfFault(fault: TracedFault, distance: number, { scene, turn
     ...(end === undefined || hidesEnd(fault) ? [begin] : [begin, end]).map((event) =>
       stepPart({ type: 'event', atUs: event.atUs, event }, placeOf(event), hosts, distance),
     ),
-    ...lostWrites(begin, scene, turns).map(({ turn, file }) => {
+    ...lostWrites(begin, scene, turns).map(({ turn, file, writtenAs }) => {
       const { event, atUs, host } = turn;
       return stepPart(
-        { type: 'write', event, atUs, host, file },
+        { type: 'write', event, atUs, host, file, ...(writtenAs && { writtenAs }) },
         endOf(turn),
         [host],
         distance + weights.suspect,
@@ -216,9 +216,10 @@ function lostWrites(
   death: TracedFault['begin'],
   { record }: Scene,
   turns: Turns,
-): { turn: Turn; file: string }[] {
+): (LostWrites & { turn: Turn })[] {
   if (death.type !== 'kill') return [];
-  return (death.writesLost ?? []).flatMap(({ file, wasInMemory }) => {
+  return (death.writesLost ?? []).flatMap((lost) => {
+    const { file, wasInMemory } = lost;
     // No sync would have saved it.
     if (wasInMemory) return [];
     const changes = record.states.filter(
@@ -231,7 +232,7 @@ function lostWrites(
       files![file]!.unsynced === 0 || atUs < writtenBackUntilUs(death.atUs);
     const write = changes[changes.findLastIndex(isDurable) + 1];
     const turn = write && turns.at(write.event, death.host);
-    return turn === undefined ? [] : [{ turn, file }];
+    return turn === undefined ? [] : [{ ...lost, turn }];
   });
 }
 

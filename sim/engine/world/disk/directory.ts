@@ -75,6 +75,7 @@ export class Directory {
     if (from === to) return;
     this.#current.delete(from);
     this.#current.set(to, file);
+    file.noteRename(from);
     this.#unsynced.push({ kind: 'rename', from, to, file });
   }
 

@@ -52,6 +52,8 @@ export class StoredFile {
   /** The range of the writes that the last sync made durable. */
   #lastStart = 0;
   #lastEnd = 0;
+  /** Its latest rename, and the last change that was not durable then. */
+  #renamed: { readonly from: string; readonly after: ContentChange | undefined } | undefined;
   /** The original bytes where corruption can be undone. */
   #originals: { readonly offset: number; readonly bytes: Uint8Array }[] = [];
 
@@ -77,6 +79,16 @@ export class StoredFile {
     this.version += 1;
     this.current.apply(change);
     this.unsynced.push(this.#withDroppedPages(change));
+  }
+
+  noteRename(from: string): void {
+    this.#renamed = { from, after: this.unsynced.at(-1) };
+  }
+
+  /** The name that the file had before a rename, if changes from that time are still not durable. */
+  get writtenAs(): string | undefined {
+    const { from, after } = this.#renamed ?? {};
+    return after !== undefined && this.unsynced.includes(after) && !this.isSafe(after) ? from : undefined;
   }
 
   /** Whether readers see dropped writes that no sync will make durable. Only known with `hasPageCache`. */

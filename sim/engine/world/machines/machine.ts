@@ -422,8 +422,14 @@ export class Machine implements MachineContext {
     return this.files.losePower(draw, storage, (loss, file) => {
       disks.damageAccount.lost(this.id, loss);
       const wasInMemory = this.files.isInMemory(file);
-      if (loss.unsyncedChanges > 0)
-        writesLost.push({ file, count: loss.unsyncedChanges, ...(wasInMemory && { wasInMemory }) });
+      const { unsyncedChanges: count, writtenAs } = loss;
+      if (count > 0)
+        writesLost.push({
+          file,
+          count,
+          ...(wasInMemory && { wasInMemory }),
+          ...(writtenAs && { writtenAs }),
+        });
     });
   }
 

@@ -212,6 +212,15 @@ describe('a crash', () => {
     expect(story.lines({ about: { hosts: ['n2'] } })[0]).toBe('n1 wrote to log (not synced yet)');
   });
 
+  test('shows a rename that has come before the sync', () => {
+    const story = new Story();
+    story.timer('n1');
+    story.expose({}, { log: { bytes: 2, unsynced: 1, end: '' } });
+    const writesLost = [{ file: 'log', count: 1, writtenAs: 'log.tmp' }];
+    story.kill('n1', { storage: 'lose-unsynced', changesLost: 1, writesLost });
+    expect(story.lines({ about: { hosts: ['n2'] } })[0]).toContain('renamed log.tmp to log');
+  });
+
   test('shows no write that was old enough to be written back', () => {
     const story = new Story();
     story.timer('n1');

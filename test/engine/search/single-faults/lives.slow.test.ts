@@ -4,15 +4,16 @@ import { afterEach, describe, expect, test, vi } from 'vitest';
 import type { Outcome } from '../../../../sim/engine/index.ts';
 import { firstDifference, planOf } from '../../../../sim/engine/run/plan.ts';
 import { singleFaultSeed } from '../../../../sim/engine/search/seed.ts';
+import { isRelease } from '../../../release.ts';
 import { fixture, onlyFaults, phaseOf, resultOf, sessions } from './phase.ts';
 
 afterEach(() => vi.restoreAllMocks());
 
-/** Plays the phase, and checks that the plan of each run is the same run. */
+/** Plays the phase, and checks that the plan of its last run is the same run. A release checks all runs. */
 async function playWithPlans(system: object) {
   const { loaded, play, run } = await phaseOf(system, 'full');
   const outcomes = await play();
-  for (const outcome of outcomes)
+  for (const outcome of isRelease ? outcomes : outcomes.slice(-1))
     expect(
       firstDifference(outcome, await run(outcome.seed, planOf(loaded.scenario, outcome))),
     ).toBeUndefined();

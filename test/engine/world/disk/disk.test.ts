@@ -119,6 +119,21 @@ describe('a power loss', () => {
     expect(files.list('')).toEqual([]);
   });
 
+  test.each([
+    ['before its sync', false, 'a'],
+    ['after its sync', true, undefined],
+  ])('tells whether a file was renamed %s', (_, isSynced, writtenAs) => {
+    const files = synced('a');
+    files.write('a', 0, bytes('new'));
+    if (isSynced) files.beginSync('a')();
+    files.rename('a', 'b');
+    files.beginSyncNames()();
+    files.write('b', 0, bytes('newer'));
+    const losses: unknown[] = [];
+    files.losePower(loseAll, 'lose-all', (loss, name) => losses.push([name, loss.writtenAs]));
+    expect(losses).toEqual([['b', writtenAs]]);
+  });
+
   test('can undo renames and removals', () => {
     const files = synced('a', 'b', 'c');
     files.rename('a', 'b');
