@@ -7,6 +7,7 @@ import { shortForm, systemName } from '../../sim/engine/scenario/machines/spec.t
 import { makePump } from '../../sim/sandbox/guards/pump.ts';
 import type { Loaded } from '../../sim/sweep/load/load.ts';
 import { loadedNamed } from '../determinism/runs.ts';
+import { isRelease } from '../release.ts';
 import { failingRun } from './pins.ts';
 import { isLong, knownBad } from './zoo.ts';
 
@@ -51,7 +52,11 @@ async function shrunkFailure(loaded: Loaded) {
   return verdictWith;
 }
 
-test.each(isLong ? knownBad.map(({ name }) => name) : ofEachFamily)('%s', async (name) => {
+/** These test the same as the others, but their runs are long. */
+const costly = /events-|shards-|leaderless-|tcc-/;
+const chosen = ofEachFamily.filter((name) => isRelease || !costly.test(name));
+
+test.each(isLong ? knownBad.map(({ name }) => name) : chosen)('%s', async (name) => {
   const bad = await loadedNamed(name);
   const correct = await loadedNamed(/^extends: (\S+)/m.exec(readFileSync(bad.file, 'utf8'))![1]!);
   const verdictWith = await shrunkFailure(bad);

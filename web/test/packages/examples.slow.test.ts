@@ -1,14 +1,25 @@
 /** The services in web/examples/ do what their READMEs say. They get their packages from scenarios/packages instead of the registry. */
 
 import { spawnSync } from 'node:child_process';
-import { cpSync, existsSync, mkdirSync, readdirSync, readFileSync, rmSync, symlinkSync } from 'node:fs';
+import {
+  cpSync,
+  existsSync,
+  mkdirSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  symlinkSync,
+  writeFileSync,
+} from 'node:fs';
 import { delimiter, join } from 'node:path';
+import { quote } from 'shell-quote';
 import { describe, expect, test } from 'vitest';
 import { main, oneProcessor, workplace } from '../../../test/cli/skerry.ts';
 import { hasPackages, inPackages, withoutPackages } from '../../../test/packages/installed.ts';
 import { hasServers, withoutServers } from '../../../test/programs/databases/servers.ts';
 import { isRelease } from '../../../test/release.ts';
 import { commandsOf, fencesOf } from '../../../test/reports/fences.ts';
+import { v8Flags } from '../../../test/v8-flags.ts';
 import { wording } from '../wording.ts';
 
 /** Its searches take minutes. CI only runs the first one up to its first finding, and `http/recovery.slow.test.ts` takes a smaller saga through the rest. */
@@ -36,7 +47,8 @@ function installedCopy(name: string, copyName = name): string {
   cpSync(join('web/examples', name), copy, { recursive: true });
   symlinkSync(inPackages('node_modules'), join(copy, 'node_modules'));
   mkdirSync(join(copy, 'bin'));
-  symlinkSync(main, join(copy, 'bin/skerry'));
+  const script = `#!/bin/sh\nexec ${quote([process.execPath, ...v8Flags, main])} "$@"\n`;
+  writeFileSync(join(copy, 'bin/skerry'), script, { mode: 0o755 });
   return copy;
 }
 

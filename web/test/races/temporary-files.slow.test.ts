@@ -2,6 +2,7 @@
 
 import { fileURLToPath } from 'node:url';
 import { describe, expect, test } from 'vitest';
+import { isRelease } from '../../../test/release.ts';
 import { resultsOf } from '../../races/results.ts';
 import { fault, runOnly, sweepOf } from './experiments.ts';
 
@@ -9,7 +10,13 @@ const requests = { put: 'PUT /{value}', get: 'GET /' };
 
 const scenarioOf = (fixture: string, env: Record<string, string>, workload: object = {}) => ({
   machines: { api: { run: fileURLToPath(new URL(`fixtures/${fixture}.mjs`, import.meta.url)), env } },
-  workload: { model: 'self', target: 'http://api:8080', requests, ...workload },
+  workload: {
+    model: 'self',
+    target: 'http://api:8080',
+    requests,
+    ...(!isRelease && { clients: 1 }),
+    ...workload,
+  },
 });
 const sweepWith = (...given: Parameters<typeof scenarioOf>) =>
   sweepOf({ ...scenarioOf(...given), nemesis: { faults: ['kill'] } });

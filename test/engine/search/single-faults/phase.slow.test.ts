@@ -238,7 +238,6 @@ describe('a replica is lost for good', () => {
   test.each([true, false])(
     'and the failure names the assumption that rules that out (shrunk: %s)',
     async (shrink) => {
-      onlyFaults('long wait', 'loss for good');
       const system = gateways('when refused', { nemesis: { faults: ['kill', 'pause'] } });
       const { failure } = await check(system as ScenarioValue, { seed: '1+single-faults', shrink, jobs: 0 });
       expect(failure!.outcome.violations[0]!.check).toBe('progress');
