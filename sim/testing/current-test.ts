@@ -3,7 +3,7 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { getOrCreate } from '../check/collections.ts';
 import { originalOf } from '../sandbox/guards/guards.ts';
-import { framesOf, whereIn } from '../sandbox/guards/nondeterminism.ts';
+import { framesOf, stackHere, whereIn } from '../sandbox/guards/nondeterminism.ts';
 import { near } from '../sandbox/modules/module-error.ts';
 import type { Untyped } from '../sandbox/modules/node-internals.ts';
 import type { TestLocation } from './commands.ts';
@@ -40,18 +40,30 @@ function currentTask(): Untyped {
   return current?.type === 'test' && !current.concurrent ? current : undefined;
 }
 
+/** Whether a property of fast-check has made the current call. */
+export const isCalledByProperty = (): boolean =>
+  /\bAsyncProperty\.run\b.*fast-check|\bProperty\w*\.run\b.*fast-check/.test(stackHere());
+
+/** The tests that `mustBeAwaited` has failed. Their work goes on, and must not take that error for one of `expect.soft`. */
+const tasksEndedEarly = new WeakSet<object>();
+
 /**
  * Does some work for the running test, and fails that test if it would pass before the work is done. Other runners than Vitest do not
- * tell when a test ends.
+ * tell when a test ends, and fast-check abandons a call on purpose when its time is up.
  * @param name the function that the test has called
  */
 export async function mustBeAwaited(name: string, work: () => Promise<void>): Promise<void> {
   const task = currentTask();
+  // Vitest refuses further hooks once the test has a result.
+  if (task?.result?.state !== 'run' || isCalledByProperty()) return work();
   // Its stack must lead to the line of the test.
   const error = new TypeError(`the test has ended before ${name} has: return or await its promise`);
   let isDone = false;
-  task?.context?.onTestFinished?.(() => {
-    if (!isDone && task.result?.state === 'pass') throw error;
+  tasksEndedEarly.delete(task);
+  task.context?.onTestFinished?.(() => {
+    if (isDone || task.result.state !== 'pass') return;
+    tasksEndedEarly.add(task);
+    throw error;
   });
   try {
     await work();
@@ -78,6 +90,7 @@ export function currentTest(location: TestLocation): CurrentTest {
     takeSoftError() {
       // The error of a timeout is in the same list.
       if (task?.context?.signal?.aborted || vitestWorker()?.current !== task) return undefined;
+      if (tasksEndedEarly.has(task)) return undefined;
       const [soft] = task?.result?.errors?.splice(known) ?? [];
       if (soft !== undefined && known === 0) task.result.state = 'run';
       return soft && Object.assign(new Error(), soft);

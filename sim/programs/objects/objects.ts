@@ -98,10 +98,10 @@ export class Objects {
     });
   }
 
-  /** Whether a machine has something in its `storage`, or has synced a file. */
+  /** Whether a machine has something in its `storage`, or a file. */
   get haveStored(): boolean {
-    return (
-      this.#context.world.disks.syncs > 0 || [...this.machines.values()].some(({ stored }) => stored.size > 0)
+    return [...this.machines.values()].some(
+      ({ stored, machine }) => stored.size > 0 || machine.files.listWritten().length > 0,
     );
   }
 

@@ -216,7 +216,7 @@ export class BodySearch implements Search<StepPlan> {
     needed: readonly TimedFault[],
   ): Finding {
     const { scenario, catalogue } = this.#loaded;
-    const { history, trace } = recorded.record!;
+    const { history, faults, trace } = recorded.record!;
     const isShown = ({ call }: { call: number }) => repeated.every(([from, to]) => call < from || call >= to);
     const operations = history.filter(isShown).slice(-callsMax);
     const pollsUs = new Set(history.filter((each) => !isShown(each)).map(({ callUs }) => callUs));
@@ -234,10 +234,13 @@ export class BodySearch implements Search<StepPlan> {
         trace: trace.filter((event) => !isReset(event) && !isPoll(event)),
       },
     };
-    const necessity = needed.map((line) => ({ line, isNeeded: true }));
-    const shrunk = { ...asShrunk(scenario, outcome, outcome)!, necessity };
-    const { excludedBy: _, ...finding } = buildFinding(scenario, outcome, catalogue, shrunk);
-    return finding;
+    const needing = (lines: readonly TimedFault[]) => ({
+      ...asShrunk(scenario, outcome, outcome)!,
+      necessity: lines.map((line) => ({ line, isNeeded: true })),
+    });
+    // The steps treat every fault as needed, but the report only claims that where it is known.
+    const { excludedBy: _, ...finding } = buildFinding(scenario, outcome, catalogue, needing(faults));
+    return { ...finding, shrunk: needing(needed) };
   }
 }
 

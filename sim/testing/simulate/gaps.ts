@@ -29,9 +29,7 @@ export function gapTexts({ nemesis }: Scenario, hasDefaultFaults: boolean, runs:
         ]
       : []),
     ...(isNeverRestored
-      ? [
-          "stores data, but no machine has crashed: list the faults that you want, as in faults: ['kill', 'partition', 'packet', 'pause']",
-        ]
+      ? ["stores data, but no machine has crashed, since 'kill' is not among the default faults"]
       : []),
   ];
 }

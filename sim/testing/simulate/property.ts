@@ -1,9 +1,8 @@
 /** Runs `simulate` inside a property of fast-check, which calls it again and again with other values. */
 import { getOrCreate } from '../../check/collections.ts';
 import { propertiesOf } from '../../check/plain.ts';
-import { stackHere } from '../../sandbox/guards/nondeterminism.ts';
 import type { TestLocation } from '../commands.ts';
-import { vitestWorker } from '../current-test.ts';
+import { isCalledByProperty, vitestWorker } from '../current-test.ts';
 import type { TestRun } from './search.ts';
 
 /** A property fails once it has discarded this many calls in a row. */
@@ -40,8 +39,7 @@ const properties = new WeakMap<object, Map<string, Property<never>>>();
 
 /** The property that is calling; undefined if there is none. */
 export function callingProperty<Plan>({ frames = [] }: TestLocation): Property<Plan> | undefined {
-  if (!/\bAsyncProperty\.run\b.*fast-check|\bProperty\w*\.run\b.*fast-check/.test(stackHere()))
-    return undefined;
+  if (!isCalledByProperty()) return undefined;
   // A test that is run again gets a new result.
   const ofTest = getOrCreate(
     properties as Map<object, Map<string, Property<never>>>,

@@ -15,7 +15,7 @@ export interface TestRun<Plan> {
   readonly isStuck: boolean;
   /** Whether a random fault has had an effect. */
   readonly hadFaults: boolean;
-  /** Whether a machine has written to its `storage`, or synced a file. */
+  /** Whether a machine has ended with something in its `storage`, or with a file. */
   readonly hasStored: boolean;
   readonly draws: Draws;
   /** The error that has ended it, if the body or a machine has thrown one. */

@@ -88,6 +88,16 @@ describe('a pass warns', () => {
     expect(await warningsOf({ faults: ['packet'] }, writes())).toEqual([]);
   });
 
+  test('of that also for files that are never synced', async () => {
+    const warnings = await warningsOf({ seeds: 5 }, async (sim) => {
+      const [db] = await sim.machines('db', 1, ({ disk }) => ({
+        put: () => disk.write('a', 0, Uint8Array.of(1)),
+      }));
+      await db.put();
+    });
+    expect(warnings).toContainEqual(expect.stringContaining("'kill'"));
+  });
+
   test('that no message was sent, unless it has no faults of the network', async () => {
     const body = async (sim: Sim) => (await sim.machines('n', 1, () => ({ get: () => 1 })))[0].get();
     expect(await warningsOf({}, body)).toEqual([expect.stringContaining('no message')]);

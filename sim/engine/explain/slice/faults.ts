@@ -1,7 +1,7 @@
 import { groupBy } from '../../../check/collections.ts';
 import { isFinalFault } from '../../run/phases/final-faults.ts';
 import { writtenBackUntilUs } from '../../world/disk/write-back.ts';
-import type { LostWrites, TraceEvent } from '../../world/events.ts';
+import type { TraceEvent } from '../../world/events.ts';
 import { isRequest } from '../../world/fault-traits.ts';
 import { decisivePackets, unhealedAt } from '../candidates.ts';
 import { packetHitBy, packetStep } from '../fault-effects.ts';
@@ -216,10 +216,9 @@ function lostWrites(
   death: TracedFault['begin'],
   { record }: Scene,
   turns: Turns,
-): (LostWrites & { turn: Turn })[] {
+): { turn: Turn; file: string; writtenAs: string | undefined }[] {
   if (death.type !== 'kill') return [];
-  return (death.writesLost ?? []).flatMap((lost) => {
-    const { file, wasInMemory } = lost;
+  return (death.writesLost ?? []).flatMap(({ file, wasInMemory, writtenAs }) => {
     // No sync would have saved it.
     if (wasInMemory) return [];
     const changes = record.states.filter(
@@ -230,9 +229,16 @@ function lostWrites(
     );
     const isDurable = ({ atUs, files }: (typeof changes)[number]) =>
       files![file]!.unsynced === 0 || atUs < writtenBackUntilUs(death.atUs);
-    const write = changes[changes.findLastIndex(isDurable) + 1];
+    const unsynced = changes.slice(changes.findLastIndex(isDurable) + 1);
+    // The earlier ones may belong to the file that the rename has replaced. A name that came and went within one turn leaves no trace.
+    const rename =
+      writtenAs === undefined
+        ? undefined
+        : (unsynced.findLast(({ files }) => files![writtenAs] === null) ??
+          (unsynced.length === 1 ? unsynced[0] : undefined));
+    const write = rename ?? unsynced[0];
     const turn = write && turns.at(write.event, death.host);
-    return turn === undefined ? [] : [{ ...lost, turn }];
+    return turn === undefined ? [] : [{ turn, file, writtenAs: rename && writtenAs }];
   });
 }
 

@@ -30,6 +30,10 @@ export class StoredFile {
   unsynced: ContentChange[] = [];
   /** The name that the file had before the run, as long as its content is the same. */
   installedAs: string | undefined;
+  /** Its latest rename, and the last change that was not durable at that time, if there was one. */
+  renamed:
+    | { readonly from: string; readonly to: string; readonly after: ContentChange | undefined }
+    | undefined;
   /** Grows whenever the content may have changed. */
   version = 0;
   /** The time of its last change, if an ordinary program has made one. */
@@ -52,8 +56,6 @@ export class StoredFile {
   /** The range of the writes that the last sync made durable. */
   #lastStart = 0;
   #lastEnd = 0;
-  /** Its latest rename, and the last change that was not durable then. */
-  #renamed: { readonly from: string; readonly after: ContentChange | undefined } | undefined;
   /** The original bytes where corruption can be undone. */
   #originals: { readonly offset: number; readonly bytes: Uint8Array }[] = [];
 
@@ -79,16 +81,6 @@ export class StoredFile {
     this.version += 1;
     this.current.apply(change);
     this.unsynced.push(this.#withDroppedPages(change));
-  }
-
-  noteRename(from: string): void {
-    this.#renamed = { from, after: this.unsynced.at(-1) };
-  }
-
-  /** The name that the file had before a rename, if changes from that time are still not durable. */
-  get writtenAs(): string | undefined {
-    const { from, after } = this.#renamed ?? {};
-    return after !== undefined && this.unsynced.includes(after) && !this.isSafe(after) ? from : undefined;
   }
 
   /** Whether readers see dropped writes that no sync will make durable. Only known with `hasPageCache`. */

@@ -221,6 +221,18 @@ describe('a crash', () => {
     expect(story.lines({ about: { hosts: ['n2'] } })[0]).toContain('renamed log.tmp to log');
   });
 
+  test('does not take a write to the file that was replaced for that rename', () => {
+    const story = new Story();
+    const unsynced = (bytes: number) => ({ bytes, unsynced: 1, end: '' });
+    story.timer('n1');
+    story.expose({}, { log: unsynced(9) });
+    story.timer('n1');
+    story.expose({}, { log: unsynced(2) });
+    const writesLost = [{ file: 'log', count: 1, writtenAs: 'log.tmp' }];
+    story.kill('n1', { storage: 'lose-unsynced', changesLost: 1, writesLost });
+    expect(story.lines({ about: { hosts: ['n2'] } }).join()).not.toContain('renamed');
+  });
+
   test('shows no write that was old enough to be written back', () => {
     const story = new Story();
     story.timer('n1');

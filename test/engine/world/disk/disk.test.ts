@@ -120,9 +120,10 @@ describe('a power loss', () => {
   });
 
   test.each([
-    ['before its sync', false, 'a'],
-    ['after its sync', true, undefined],
-  ])('tells whether a file was renamed %s', (_, isSynced, writtenAs) => {
+    ['from before its rename', false, 2, 'a'],
+    ['from after its rename, since it was synced before', true, 1, undefined],
+    ['from after its rename, since the earlier one has survived', false, 1, undefined],
+  ])('tells whether a file has lost a write %s', (_, isSynced, lostCount, writtenAs) => {
     const files = synced('a');
     files.write('a', 0, bytes('new'));
     if (isSynced) files.beginSync('a')();
@@ -130,7 +131,11 @@ describe('a power loss', () => {
     files.beginSyncNames()();
     files.write('b', 0, bytes('newer'));
     const losses: unknown[] = [];
-    files.losePower(loseAll, 'lose-all', (loss, name) => losses.push([name, loss.writtenAs]));
+    files.losePower(
+      () => lostCount,
+      'lose-unsynced',
+      (loss, name) => losses.push([name, loss.writtenAs]),
+    );
     expect(losses).toEqual([['b', writtenAs]]);
   });
 
