@@ -5,6 +5,7 @@ import { describe, expect, test } from 'vitest';
 import { exitCodes } from '../../sim/cli/exit.ts';
 import { starterContracts } from '../../sim/init/protocol/contract-starter.ts';
 import { firstViolation } from '../first-violation.ts';
+import { isRelease } from '../release.ts';
 import { workplace } from './skerry.ts';
 
 /** Removes what the line "checked:" says in parentheses. */
@@ -36,7 +37,7 @@ describe.each(starterContracts)('the starter for %s', (contract) => {
 
   test('passes, with all checks of its contract', async () => {
     expect((await skerry('init', name, '--from', contract)).code).toBe(exitCodes.ok);
-    const { code, out } = await skerry('run', `${name}.yaml`, '--seeds', '8', ...verbose);
+    const { code, out } = await skerry('run', `${name}.yaml`, '--seeds', isRelease ? '8' : '4', ...verbose);
     const [, checked = ''] = /checked: (.*?) faults:/.exec(inOneLine(out)) ?? [];
     expect(withoutDetails(checked).split(', ')).toEqual(
       expect.arrayContaining([...contractChecks[contract]!]),

@@ -12,12 +12,14 @@ const place = workplace('built');
 const { folder, start } = place;
 const project = projectsIn(place);
 
-const [server, script] = fencesOf(
+const [guideServer, script] = fencesOf(
   readFileSync(new URL('../../docs/guides/clusters.md', import.meta.url), 'utf8'),
 ).map(({ body }) => body);
+/** The other tests need no quick heartbeats, which would take most of their time. */
+const server = guideServer!.replace('(replicate), 1000)', '(replicate), 4000)');
 
 test('the cluster of the guide gets its requests, has no promise, fails linearizability, and passes convergence', async () => {
-  const { skerry, run, read, write } = project('guide', { 'server.js': server!, 'start.sh': script! });
+  const { skerry, run, read, write } = project('guide', { 'server.js': guideServer!, 'start.sh': script! });
   const { code, out } = await skerry('init');
   expect([code, out]).toEqual([0, expect.stringContaining('only for peers: POST /replicate')]);
   expect(parse(read()).workload).toEqual({
@@ -46,18 +48,18 @@ test('the cluster of the guide gets its requests, has no promise, fails lineariz
     /^✓[\s\S]*cluster: 3 servers[\s\S]*node1 leads[\s\S]*no failover was tested[\s\S]*2 runs can miss a lot.*\s+.*--seeds 500[\s\S]*localhost: passed on/m,
   );
   write('skerry.yaml', read().replace(/^nemesis:.*(\n .*)*/m, ''));
-  expect((await run('--seeds', '2')).out).toMatch(/proves little, since the scenario has no faults/);
+  expect((await run('--seeds', '1')).out).toMatch(/proves little, since the scenario has no faults/);
 });
 
 test('followers that fail without a reason stay among the targets, since they may lead in another run', async () => {
-  const curt = server!.replace('const key =', 'if (!isLeader) return answer(500, {});\nconst key =');
+  const curt = server.replace('const key =', 'if (!isLeader) return answer(500, {});\nconst key =');
   const { skerry, read } = project('curt', { 'server.js': curt, 'start.sh': script! });
   expect((await skerry('init')).out).toMatch(/^\? .*node2 or node3/m);
   expect(parse(read()).workload.target).toHaveLength(3);
 });
 
 test('a follower that rejects a write with a 400 has refused it', async () => {
-  const strict = server!.replace('const key =', 'if (!isLeader) return answer(400, {});\nconst key =');
+  const strict = server.replace('const key =', 'if (!isLeader) return answer(400, {});\nconst key =');
   const { out } = await project('strict', { 'server.js': strict, 'start.sh': script! }).skerry('init');
   expect(out).toContain('reads it back');
   expect(out).not.toMatch(/^\? .*node2 or node3/m);
@@ -68,7 +70,7 @@ test('a cluster in a subfolder is found from the root, with the commands of the 
     '.git/HEAD': '',
     'README.md': `# Raft\n\`\`\`\n${script}\n\`\`\``,
     'backend/package.json': '{ "type": "module", "dependencies": { "express": "5" } }',
-    'backend/server.js': server!,
+    'backend/server.js': server,
   });
   const { code, out } = await skerry('init');
   expect([code, out]).toEqual([0, expect.stringContaining('skerry run backend/skerry.yaml')]);
@@ -178,7 +180,7 @@ test('a launcher is followed, and nodes that register at another one start after
 
 test('nodes that are not found leave a blank, and init goes on once that is filled', async () => {
   const { skerry, read, write } = project('gap', {
-    'server.js': server!,
+    'server.js': server,
     'README.md': '# A replicated key-value store',
   });
   const { code, out } = await skerry('init');
@@ -198,7 +200,7 @@ test('nodes that are not found leave a blank, and init goes on once that is fill
 
 test('the targets and the anchors that the user has written stay', async () => {
   const { skerry, read } = project('aimed', {
-    'server.js': server!,
+    'server.js': server,
     'skerry.yaml': `recovery: &pause 1s
 machines:
   node: { run: ./server.js, count: 2, restart: *pause, env: { PORT: '{n+3000}', NODES: '{all localhost:{n+3000}}' } }
@@ -213,7 +215,7 @@ workload: { model: kv, target: [http://node1:3001] }`,
 
 test('nodes that do not pass a write on are pointed out, although they have accepted it', async () => {
   const { skerry } = project('apart', {
-    'server.js': server!,
+    'server.js': server,
     'skerry.yaml': `machines:
   node: { run: ./server.js, count: 2, env: { PORT: '{n+3000}', NODES: 'localhost:{n+3000}' } }
 workload: { model: kv }`,
@@ -281,7 +283,7 @@ test('a node that waits for an answer on stdin is pointed to modules', async () 
 
 test('a warning about the scenario names its line, and the sweep goes on', async () => {
   const { run } = project('misspelt', {
-    'server.js': server!,
+    'server.js': server,
     'skerry.yaml': `machines:
   node: { run: ./server.js, env: { PORT: 80, NODES: 'node:80', OTHERS: '{peer}' } }
 workload: { model: kv, requests: { put: 'PUT http://node/kv/{key} {"value":{value}}', get: 'GET http://node/kv/{key}' } }
@@ -402,7 +404,7 @@ test('a script that cannot be followed in a Go project is not run as a service',
 test('a script that needs a shell for the settings of its nodes is explained, and leaves a blank', async () => {
   const { skerry, read } = project('substituted', {
     'README.md': '# Raft',
-    'server.js': server!,
+    'server.js': server,
     'start.sh': 'for i in 1 2; do PORT=300$i NODES="$(cat nodes)" node server.js & done',
   });
   expect((await skerry('init', 'start.sh')).out).toMatch(/start\.sh is not used.*\$\(cat nodes\)/);
@@ -510,7 +512,7 @@ test('a scenario cannot pass while a program of the Compose file is omitted', as
   const { skerry, run, read } = project('dropped', {
     'README.md': '# Raft',
     ...withJudge,
-    'server.js': server!,
+    'server.js': server,
   });
   await skerry('init');
   expect(Object.keys(parse(read()).omitted)).toEqual(['judge']);

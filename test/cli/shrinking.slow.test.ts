@@ -3,6 +3,7 @@ import { readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeAll, describe, expect, test } from 'vitest';
 import type { JsonReport } from '../../reports/formats/json.ts';
+import { isRelease } from '../release.ts';
 import { failureIn, fixture, scenario, workplace } from './skerry.ts';
 
 const { folder, write, skerry, reported, start } = workplace();
@@ -182,7 +183,11 @@ test('the stall of a lock that ignores releases is shrunk to a test that a corre
   const { report } = await reported('run', 'stall.yaml', '--seed', '1', '--shrink-events', '60000');
   expect(dataOf(failureIn(report)).shrunk.check).toBe('progress');
   write('mutex.js', lock('held.delete(key)'));
-  // This process has loaded the old module.
-  const { code, out, error } = await start(['replay', failureIn(report)]).ended;
+  // This process has loaded the old module. Without a seed, the replay repeats the test with thousands of other timings.
+  const { code, out, error } = await start([
+    'replay',
+    failureIn(report),
+    ...(isRelease ? [] : ['--seed', '1']),
+  ]).ended;
   expect(code, out + error).toBe(0);
 });

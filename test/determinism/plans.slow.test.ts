@@ -56,7 +56,7 @@ describe.each(ofProtocols)('the workload $type', ({ type, protocol, workload }) 
       duration: '1500ms',
       recovery: '3s',
       nemesis: againstClients,
-      workload: { type, clients: 2, rate: 60, ...options },
+      workload: { type, clients: 2, rate: 30, ...options },
     };
     await expectLaw(await loaded(scenario), someSeeds(1));
   });
@@ -81,7 +81,8 @@ test.each(faultKinds.filter((kind) => !['clock', 'dns', 'chore'].includes(kind))
   'a fault of the kind %s without a time',
   async (kind) => {
     const { at: _, ...fault } = parse(faultPages.get(kind)!.examples[0]!);
-    const subject = await loaded({ protocol: 'raft', spares: 2, duration: '2s', faults: [fault] });
+    const workload = { rate: 20 };
+    const subject = await loaded({ protocol: 'raft', spares: 2, duration: '2s', workload, faults: [fault] });
     await expectLaw(subject, someSeeds(repetitions(kind === 'kill' ? 12 : 3)));
   },
 );

@@ -7,6 +7,7 @@ import type { ScenarioValue } from '../../sim/main.ts';
 import { violationsOf } from '../first-violation.ts';
 import { hasGo, withoutGo } from '../programs/go/installed.ts';
 import { canRunExecutables, temporaryFolder } from '../programs/linux/executables.ts';
+import { isRelease } from '../release.ts';
 import { check } from '../results.ts';
 
 const fixture = (name: string) => fileURLToPath(new URL(`./fixtures/${name}`, import.meta.url));
@@ -71,6 +72,13 @@ const restarts = {
 const allowsReadBack = (system: System, way: Way) =>
   way === 'protocol' || way === 'functions' || system === 'lock';
 
+/**
+ * Go and executables are slow. For them, the store restarts while clients work, and the lock at the very end. The remaining combination
+ * has the same client as with HTTP, and the same restart as their store.
+ */
+const isRepetition = (system: System, way: Way, restart: object) =>
+  (way === 'Go' || way === 'executable') && system === 'lock' && !('readBack' in restart);
+
 async function expectPass(scenario: object) {
   const options = { seeds: 1, jobs: 0, twice: false, shrink: false };
   const { verdict, reasons, outcomes } = await check(scenario as ScenarioValue, options);
@@ -93,6 +101,7 @@ for (const way of Object.keys(files) as Way[]) {
     for (const system of ['store', 'lock'] as const)
       for (const [when, restart] of Object.entries(restarts)) {
         if ('readBack' in restart && !allowsReadBack(system, way)) continue;
+        if (!isRelease && isRepetition(system, way, restart)) continue;
         const ailing = (ailment: string) => ({ ...scenarioOf(system, way, ailment), ...restart });
         const safety =
           system === 'store'

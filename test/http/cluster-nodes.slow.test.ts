@@ -5,6 +5,7 @@ import type { ScenarioValue } from '../../sim/main.ts';
 import { callingThread } from '../../sim/sweep/runner/perform.ts';
 import { tryWorkload } from '../../sim/sweep/runner/trial.ts';
 import { loadInput } from '../../sim/testing/input.ts';
+import { onceUnlessRelease } from '../release.ts';
 import { check } from '../results.ts';
 
 const fixture = (name: string) => fileURLToPath(new URL(`fixtures/${name}`, import.meta.url));
@@ -14,7 +15,11 @@ const get = { request: 'GET /{key}' };
 const brief = { duration: '1s', recovery: '300ms', checks: ['linearizable'] };
 
 async function outcomeOf(scenario: object) {
-  const { outcomes } = await check(scenario as ScenarioValue, { seed: '1', shrink: false });
+  const { outcomes } = await check(scenario as ScenarioValue, {
+    seed: '1',
+    shrink: false,
+    ...onceUnlessRelease,
+  });
   return outcomes[0]!;
 }
 
@@ -206,7 +211,7 @@ describe('the trial warns', () => {
 
 describe('a sweep does not pass', () => {
   const reasonsOf = async (scenario: object) =>
-    (await check(scenario as ScenarioValue, { seeds: 4, shrink: false })).reasons;
+    (await check(scenario as ScenarioValue, { seeds: 4, shrink: false, ...onceUnlessRelease })).reasons;
   const alone = onLocalhost({ NODES: 'localhost:{n+3000}' });
   const aimedAt = (target: string[]) => ({ ...alone, workload: { ...alone.workload, target } });
 

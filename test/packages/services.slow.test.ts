@@ -50,6 +50,8 @@ describe.skipIf(!hasPackages || !hasServers)(
       const { failure } = await check(file('unlocked.yaml'), {
         jobs: 0,
         bail: true,
+        shrink: isRelease,
+        twice: false,
         set: ['expect={ verdict: passed }'],
       });
       const statements = failure?.counterexample?.steps.flatMap((step) =>

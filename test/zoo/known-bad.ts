@@ -5,6 +5,7 @@ import { violationText } from '../../reports/words/anomalies/violation.ts';
 import { buildCounterexample } from '../../sim/engine/index.ts';
 import { systemName } from '../../sim/engine/scenario/machines/spec.ts';
 import type { Loaded } from '../../sim/sweep/load/load.ts';
+import { isRelease } from '../release.ts';
 import { expectInGallery } from '../transcripts/gallery.ts';
 import { pinnedRun } from './pins.ts';
 import { judged, knownBad, seedsOf, seedsTo, sweepOver } from './zoo.ts';
@@ -22,11 +23,18 @@ export function testKnownBad(part: 'sample' | 'others'): void {
   for (const bad of chosen) describe(bad.name, () => testBugOf(bad));
 }
 
+/** The check that finds a bug, or the name of the bug if its scenario leaves that open. */
+const checkOf = ({ name, scenario: { expect } }: Loaded): string => ('by' in expect && expect.by) || name;
+
+/** One bug for each check. The others repeat the explanation of that check's violations, so only a release records and explains them. */
+const explained = new Set(new Map(knownBad.map((bad) => [checkOf(bad), bad])).values());
+
 function testBugOf(bad: Loaded): void {
-  /** The run that is explained, without its record, which is large. */
+  const isExplained = isRelease || explained.has(bad);
+  /** The first run that fails, without its record, which is large. */
   const first = once(async () => {
-    const { record, ...outcome } = await pinnedRun(bad);
-    return { outcome, counterexample: buildCounterexample({ ...outcome, record }) };
+    const { record, ...outcome } = await pinnedRun(bad, isExplained ? 'full' : 'lean');
+    return { outcome, counterexample: isExplained ? buildCounterexample({ ...outcome, record }) : undefined };
   });
   const sampled = once(async () => {
     const { outcome } = await first();
@@ -53,13 +61,14 @@ function testBugOf(bad: Loaded): void {
     expectInGallery(bad.name, fingerprint, violationText(violations[0]!));
   });
 
-  test('is explained in at most 40 steps, in chronological order', async () => {
-    const { steps } = (await first()).counterexample!;
-    expect(steps.length).toBeGreaterThan(1);
-    expect(steps.length).toBeLessThanOrEqual(40);
-    const times = steps.map(({ atUs }) => atUs);
-    expect(times).toEqual([...times].sort((left, right) => left - right));
-  });
+  if (isExplained)
+    test('is explained in at most 40 steps, in chronological order', async () => {
+      const { steps } = (await first()).counterexample!;
+      expect(steps.length).toBeGreaterThan(1);
+      expect(steps.length).toBeLessThanOrEqual(40);
+      const times = steps.map(({ atUs }) => atUs);
+      expect(times).toEqual([...times].sort((left, right) => left - right));
+    });
 }
 
 /** Calls `make` once and returns its result every time. */

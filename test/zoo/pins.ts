@@ -20,32 +20,38 @@ export const foldersWithBugs = [
 ];
 
 type Subject = Pick<Loaded, 'name' | 'file' | 'scenario' | 'catalogue'>;
+type Recording = 'full' | 'lean';
 
 /**
- * The first failing run of a scenario, with its full record: a pinned seed, or one within the bound in its `expect`.
+ * The first failing run of a scenario, by default with its full record: a pinned seed, or one within the bound in its `expect`.
  * @param isWanted what else the run must show
  */
 export async function failingRun(
   { name, scenario, catalogue }: Subject,
   isWanted: (outcome: Outcome) => boolean = () => true,
+  record: Recording = 'full',
 ): Promise<Outcome> {
   const seeds = seedsToFailure(scenario);
   const calibrationCache = new WeakMap();
   for (const seed of seeds) {
-    const isPinned = scenario.seeds.includes(seed);
-    if (!isPinned && (await runGuarded(scenario, seed, catalogue, { calibrationCache })).verdict !== 'failed')
+    const run = (record: Recording) => runGuarded(scenario, seed, catalogue, { record, calibrationCache });
+    if (record === 'full' && !scenario.seeds.includes(seed) && (await run('lean')).verdict !== 'failed')
       continue;
-    const outcome = await runGuarded(scenario, seed, catalogue, { record: 'full', calibrationCache });
+    const outcome = await run(record);
     if (outcome.verdict === 'failed' && isWanted(outcome)) return outcome;
   }
   throw new Error(`the bug of ${name} was not found within ${seeds.length} seeds`);
 }
 
-export const failingSeed = async (loaded: Subject): Promise<string> => (await failingRun(loaded)).seed;
+export const failingSeed = async (loaded: Subject): Promise<string> =>
+  (await failingRun(loaded, undefined, 'lean')).seed;
 
-/** The same as `failingRun`, for the one test that keeps the pin of a scenario file up to date. */
-export async function pinnedRun(loaded: Subject): Promise<Outcome> {
-  const outcome = await failingRun(loaded);
+/**
+ * Like `failingRun`, for the one test that keeps the pin of a scenario file up to date.
+ * @param record a full record makes the run several times as expensive
+ */
+export async function pinnedRun(loaded: Subject, record: Recording = 'lean'): Promise<Outcome> {
+  const outcome = await failingRun(loaded, undefined, record);
   if (process.env.UPDATE_PINS === '1' && outcome.seed !== loaded.scenario.seeds[0]) {
     const text = readFileSync(loaded.file, 'utf8').replace(/^seeds:.*\n( +- .*\n)*/m, '');
     writeFileSync(loaded.file, text.replace(/^expect:/m, `seeds: [${outcome.seed}]\n$&`));

@@ -129,12 +129,13 @@ describe.each(supported)('with the workload $name', (workload) => {
   const protocol = protocolFor(workload)!;
   const lines = (names: readonly string[]) =>
     `workload: { type: ${workload.name} }\nchecks: [${names.join(', ')}]`;
-  const fitting = checks.filter(({ name }) => problemsOf(protocol.name, lines([name])).length === 0);
+  const problems = new Map(checks.map((check) => [check, problemsOf(protocol.name, lines([check.name]))]));
+  const fitting = checks.filter((check) => problems.get(check)!.length === 0);
 
   test('each check runs, or is rejected with its place', async () => {
     for (const check of checks.filter((candidate) => !fitting.includes(candidate))) {
       const code = fieldChecks.includes(check) ? 'missing' : 'unsupported';
-      expect(problemsOf(protocol.name, lines([check.name]))).toEqual([`7:10 ${code}`]);
+      expect(problems.get(check)).toEqual([`7:10 ${code}`]);
     }
     expect(fitting.map(({ name }) => name)).toEqual(expect.arrayContaining([...workload.checks]));
     // A violation would end the run before the others are judged.

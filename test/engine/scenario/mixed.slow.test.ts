@@ -5,6 +5,7 @@ import { catalogue } from '../../../scenarios/catalogue.ts';
 import { parseScenario } from '../../../sim/engine/index.ts';
 import { strictestOf } from '../../../sim/engine/scenario/assumptions.ts';
 import type { ScenarioValue } from '../../../sim/main.ts';
+import { firstViolation } from '../../first-violation.ts';
 import { assertBody, check } from '../../results.ts';
 
 const fixture = (name: string) => fileURLToPath(new URL(`fixtures/mixed/${name}`, import.meta.url));
@@ -69,8 +70,7 @@ describe('protocols under machines', () => {
       ...twoClusters.machines,
       front: { protocol: fixture('front.ts'), options: { limit: 2 } },
     };
-    const { outcomes } = await check({ ...twoClusters, machines, checks: ['below-limit'] }, { seeds: 1 });
-    expect(outcomes[0]!.violations[0]).toMatchObject({
+    expect(await firstViolation({ ...twoClusters, machines, checks: ['below-limit'] })).toMatchObject({
       check: 'below-limit',
       message: expect.stringMatching(/^in front, /),
       about: { hosts: ['front-n1'] },

@@ -81,13 +81,14 @@ describe('short runs', () => {
   });
 
   test('pause a server that has just been sent a message', async () => {
-    const records = await recordsOf(
-      { nemesis: { faults: ['partition', 'pause', 'packet'] } },
-      30,
-      '+majorities',
-    );
-    const labels = records.flatMap(({ faults }) => faults.map(({ label }) => label));
-    expect(labels).toContainEqual(expect.stringMatching(/^majority \d+ pause/));
+    const { scenario } = await load({ nemesis: { faults: ['partition', 'pause', 'packet'] } });
+    let hasPaused = false;
+    for (let seed = 1; seed <= 30 && !hasPaused; seed += 1) {
+      const { record, violations } = await outcomeOf(scenario, `${seed}+majorities`, { record: 'full' });
+      expect(violations).toEqual([]);
+      hasPaused = record!.faults.some(({ label }) => /^majority \d+ pause/.test(label));
+    }
+    expect(hasPaused).toBe(true);
   });
 
   test.each([{ writesUntil: '2s' }, {}])(

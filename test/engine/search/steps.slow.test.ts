@@ -115,7 +115,7 @@ describe('steps', () => {
   test('keep a lock for much longer than the workload would', async () => {
     const { scenario, catalogue } = await loaded(`${deep}/locks.yaml`, 'workload.overstay=0');
     let longestUs = 0;
-    for (let seed = 1; seed <= 8; seed += 1) {
+    for (let seed = 1; seed <= 8 && longestUs <= 1_000_000; seed += 1) {
       const { history, faults } = (await runGuarded(scenario, `${seed}+steps`, catalogue, { record: 'full' }))
         .record!;
       const isPaused = (client?: string) =>
@@ -177,7 +177,7 @@ describe('branches', () => {
       const options = { record: 'full', observe: 'near-misses', calibrationCache: new WeakMap() } as const;
       const branches = new Branches();
       for (const seed of ['1+steps', '2+steps', '3+majorities', '4'])
-        branches.add(await runGuarded(scenario, seed, catalogue, options));
+        branches.add(await runGuarded(scenario, seed, catalogue, { ...options, record: 'lean' }));
       // These make the near misses so far rare.
       for (let seed = 5; seed < 100; seed += 1) branches.add({ seed: `${seed}`, verdict: 'passed' });
       const seeds = branches.take(6);

@@ -5,6 +5,8 @@ import { firstDifference, planOf } from '../../../sim/engine/run/plan.ts';
 import type { ScenarioValue } from '../../../sim/main.ts';
 import { runGuarded } from '../../../sim/sandbox/harness/guarded.ts';
 import { loadInput } from '../../../sim/testing/input.ts';
+import { firstViolation } from '../../first-violation.ts';
+import { onceUnlessRelease } from '../../release.ts';
 import { check } from '../../results.ts';
 
 const fixture = (name: string) => fileURLToPath(new URL(`fixtures/${name}.js`, import.meta.url));
@@ -13,7 +15,7 @@ const lines = (MODULE: string, CALLS: string, BUG: string) => ({
   env: { MODULE, CALLS, BUG },
 });
 const sweep = (scenario: object, options: Parameters<typeof check>[1] = { seed: '1' }) =>
-  check(scenario as ScenarioValue, { shrink: false, ...options });
+  check(scenario as ScenarioValue, { shrink: false, ...onceUnlessRelease, ...options });
 
 test.each([
   [{ type: 'transfer' }, 'families', 'transfer balance', 'promises-kept'],
@@ -56,8 +58,8 @@ const client = (FLAW = 'none') => ({
 });
 
 describe('a client', () => {
-  const flawed = (flaw: string) =>
-    sweep({ machines, faults: [], workload: { ...client(flaw), rate: 5 } }, { seeds: 3 });
+  const withFlaw = (flaw: string) => ({ machines, faults: [], workload: { ...client(flaw), rate: 5 } });
+  const flawed = (flaw: string) => sweep(withFlaw(flaw), { seeds: 3 });
 
   test.each([
     ['exits', 'exited with status 0', 'asking'],
@@ -78,7 +80,7 @@ describe('a client', () => {
   });
 
   test('that leaves its calls unanswered fails progress', async () => {
-    expect((await flawed('falls silent')).outcomes[0]!.violations[0]?.check).toBe('progress');
+    expect((await firstViolation(withFlaw('falls silent')))?.check).toBe('progress');
   });
 
   test('is only sent to the servers that it names', async () => {

@@ -3,11 +3,12 @@ import { fileURLToPath } from 'node:url';
 import { describe, expect, test } from 'vitest';
 import { stepText } from '../../../reports/words/counterexample.ts';
 import type { ScenarioValue } from '../../../sim/main.ts';
+import { onceUnlessRelease } from '../../release.ts';
 import { check } from '../../results.ts';
 
 const fixture = (name: string) => fileURLToPath(new URL(`fixtures/${name}.js`, import.meta.url));
 const sweep = (scenario: object, options: Parameters<typeof check>[1] = { seed: '1' }) =>
-  check(scenario as ScenarioValue, { shrink: false, ...options });
+  check(scenario as ScenarioValue, { shrink: false, ...onceUnlessRelease, ...options });
 const brief = { duration: '1s', recovery: '4s', faults: [] };
 
 describe('the functions of one process', () => {

@@ -1,15 +1,16 @@
 /** Faults that a scenario lists for its clients and its operator, and the trial of that operator. */
 import { fileURLToPath } from 'node:url';
 import { describe, expect, test } from 'vitest';
+import type { RunOptions } from '../../../sim/engine/index.ts';
 import type { ScenarioValue } from '../../../sim/main.ts';
 import { runGuarded } from '../../../sim/sandbox/harness/guarded.ts';
 import { loadInput } from '../../../sim/testing/input.ts';
 
 const fixture = (path: string) => fileURLToPath(new URL(`${path}.js`, import.meta.url));
 
-async function run(given: object, options = {}) {
+async function run(given: object, options: RunOptions = {}) {
   const { scenario, catalogue } = (await loadInput(given as ScenarioValue, {})).loaded;
-  return runGuarded(scenario, '1', catalogue, { record: 'full', ...options });
+  return runGuarded(scenario, '1', catalogue, options);
 }
 
 test('a lock that is granted although its request was cancelled is given back', async () => {
@@ -49,13 +50,16 @@ describe('a majority follows the members', () => {
 
   test('in the recovery phase, which heals all servers if its core would have none', async () => {
     const faults = [removal, { at: '8s', kill: ['n2'] }];
-    const { verdict, record } = await run({ ...raft(), faults, core: ['n1', 'n3'] });
+    const { verdict, record } = await run({ ...raft(), faults, core: ['n1', 'n3'] }, { record: 'full' });
     expect([verdict, record!.core]).toEqual(['passed', 'all']);
   });
 
   test('in the budget of the nemesis, which takes neither of two members down', async () => {
     const nemesis = { faults: [{ kind: 'pause', weight: 1000 }], every: '200ms', lasts: '100ms' };
-    const { record } = await run({ ...raft({ env: { ALL: '{all}' } }), faults: [removal], nemesis });
+    const { record } = await run(
+      { ...raft({ env: { ALL: '{all}' } }), faults: [removal], nemesis },
+      { record: 'full' },
+    );
     const paused = (isWanted: (atUs: number) => boolean) =>
       new Set(
         record!.faults.flatMap(({ atUs, fault }) =>

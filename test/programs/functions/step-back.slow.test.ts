@@ -2,6 +2,7 @@
 import { fileURLToPath } from 'node:url';
 import { expect, test } from 'vitest';
 import type { ScenarioValue } from '../../../sim/main.ts';
+import { onceUnlessRelease } from '../../release.ts';
 import { check } from '../../results.ts';
 
 const run = fileURLToPath(new URL('fixtures/timed-store.js', import.meta.url));
@@ -14,7 +15,7 @@ function checked(HABIT: string, more: object = {}, seed = '1+step-back') {
     checks: ['progress'],
     ...more,
   };
-  return check(scenario as ScenarioValue, { seed, shrink: false });
+  return check(scenario as ScenarioValue, { seed, shrink: false, ...onceUnlessRelease });
 }
 
 test('a program that waits for its clock to catch up fails, and is told which line excludes that', async () => {

@@ -267,7 +267,7 @@ ${ending}`,
       expect(sim.isUp('z')).toBe(false);
     };
     const options = { operator, replicas: [['x', 'y', 'z']] };
-    const outputs = outputsOf({ x: run, y: run, z: run }, removes, options);
+    const outputs = outputsOf({ x: 'sleep 1000', y: 'sleep 1000', z: run }, removes, options);
     if (verdict === 'passed') await outputs;
     else await expect(outputs).rejects.toThrow(/exited with status/);
   });

@@ -182,10 +182,10 @@ describe.skipIf(!canRunExecutables)(`executables (${withoutExecutables})`, () =>
   });
 
   describe('a seed', () => {
-    const before = '#include <random>\n#include <thread>\n#include <x86intrin.h>';
+    const before = '#include <random>\n#include <thread>';
     const curious = `
       std::random_device device("${canTrapCpuid ? 'default' : '/dev/urandom'}");
-      auto tell = [&] { printf("%u %p %p %llu %d %ld %s\\n", device(), malloc(1), &device, __rdtsc(), gettid(), clock(), getcwd(0, 0)); };
+      auto tell = [&] { printf("%u %p %p %llu %d %ld %s\\n", device(), malloc(1), &device, __builtin_ia32_rdtsc(), gettid(), clock(), getcwd(0, 0)); };
       std::thread first(tell), second(tell);
       for (char **variable = environ; *variable; variable++) puts(*variable);
       pause();`;

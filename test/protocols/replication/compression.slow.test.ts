@@ -3,6 +3,7 @@ import { inflateRawSync } from 'node:zlib';
 import { describe, expect, test } from 'vitest';
 import { compress, decompress } from '../../../protocols/replication/compression.ts';
 import { primarySecondary, statusClients } from '../../../protocols/replication/main.ts';
+import { firstViolation } from '../../first-violation.ts';
 import { isRelease } from '../../release.ts';
 import { assertBody, check } from '../../results.ts';
 
@@ -44,14 +45,14 @@ describe('a compressed message', () => {
 });
 
 test('on a narrow link, updates arrive in time only if they are compressed', async () => {
-  const verdictWith = async (isOn: boolean) =>
-    (
-      await check(
-        { extends: 'replication/narrow-link', options: { compress: isOn } },
-        { seeds, shrink: false, twice: isRelease },
-      )
-    ).verdict;
-  expect([await verdictWith(true), await verdictWith(false)]).toEqual(['passed', 'failed']);
+  const scenarioWith = (isOn: boolean) => ({
+    extends: 'replication/narrow-link',
+    options: { compress: isOn },
+  });
+  expect((await check(scenarioWith(true), { seeds, shrink: false, twice: isRelease })).verdict).toBe(
+    'passed',
+  );
+  expect(await firstViolation(scenarioWith(false), seeds)).toBeDefined();
 });
 
 test.each(['deltas', 'states'])(

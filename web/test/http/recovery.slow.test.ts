@@ -65,6 +65,7 @@ nemesis: { faults: [pause] }`,
       'saga.yaml',
       '--set',
       'machines.payments={ run: ./payments.mjs, env: { BUG: yes } }',
+      '--bail',
     );
     expect(broken.out).toMatch(
       /✗ new +no success +amount 10 +status cancelled\n +if "PUT \/#" reaches payments late/,
@@ -146,6 +147,9 @@ ${more}`,
     const { code, out } = await run(scenario('ATTEMPTS: 1', '', drains), '--bail');
     expect(out).toMatch(/"the queue drains" does not hold.*seed recovery/s);
     expect(out).toContain('fault: a new connection from worker to redis');
-    expect([code, (await skerry('replay', /skerry replay (\S+json)/.exec(out)![1]!)).code]).toEqual([1, 1]);
+    expect([
+      code,
+      (await skerry('replay', /skerry replay (\S+json)/.exec(out)![1]!, '--no-shrink')).code,
+    ]).toEqual([1, 1]);
   });
 });

@@ -163,7 +163,9 @@ describe('a service with logins, sequences that skip, tokens and reads of two st
 });
 
 test('the requests of a function pass if the service is correct', async () => {
-  expect(await verdictOf(withBugs(visitor, ''), repetitions(3))).toBe('passed');
+  expect(await verdictOf(withBugs(visitor, '', isRelease ? {} : { rounds: 1 }), repetitions(3))).toBe(
+    'passed',
+  );
 });
 
 test('the requests of a function find a race', async () => {

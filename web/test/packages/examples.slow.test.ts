@@ -25,6 +25,10 @@ import { wording } from '../wording.ts';
 /** Its searches take minutes. CI only runs the first one up to its first finding, and `http/recovery.slow.test.ts` takes a smaller saga through the rest. */
 const saga = 'order-saga';
 
+/** A search with a single random run. A job that is retried needs no second client, whose collisions would take most of the time. */
+const briefly = (line: string, name: string) =>
+  line.replace(/--seeds \d+/, name === 'bullmq-worker' ? '--seeds 1 --set workload.clients=1' : '--seeds 1');
+
 const jsonIn = (file: string) => JSON.parse(readFileSync(file, 'utf8'));
 const { folder } = workplace();
 
@@ -83,7 +87,7 @@ describe.each(readdirSync('web/examples').filter((name) => existsSync(`web/examp
         }
         for (const command of commands) {
           const { status, stdout, stderr } = run(
-            isRelease ? command.line : command.line.replace(/--seeds \d+/, '--seeds 1'),
+            isRelease ? command.line : briefly(command.line, name),
             copy,
           );
           expect(status, stdout + stderr).toBe(command === searches[0] ? 1 : 0);

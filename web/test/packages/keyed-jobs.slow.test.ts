@@ -27,7 +27,7 @@ const program = `
       await pool.query('update doc set title = $1', [job.title]);
       await pool.query('delete from job where id = $1', [job.id]);
     }
-    setTimeout(work, job ? 0 : 200);
+    setTimeout(work, job ? 0 : Number(process.env.POLL_MS ?? 200));
   }
   if (process.env.WORKER) work();
   if (process.env.API) require('node:http').createServer(async ({ url }, response) => {
@@ -36,9 +36,9 @@ const program = `
   }).listen(80);`;
 
 const api = { API: '1' };
-/** The environment of each machine. */
+/** The environment of each machine. The polls of an idle worker take most of the time of a sweep. */
 const layouts = {
-  'has a machine of its own': { api, worker: { WORKER: '1' } },
+  'has a machine of its own': { api, worker: { WORKER: '1', POLL_MS: '1000' } },
   'reads before it writes': { api, worker: { WORKER: 'looks first' } },
   "is in the API's process": { api: { ...api, WORKER: '1' } },
 };

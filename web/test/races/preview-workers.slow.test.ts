@@ -6,7 +6,7 @@ import type { JsonReport } from '../../../reports/index.ts';
 import { workplace } from '../../../test/cli/skerry.ts';
 import '../../install.ts';
 
-const { folder, write, skerry } = workplace('built');
+const { folder, write, skerry } = workplace();
 
 const server = `import { readFile, writeFile } from 'node:fs/promises';
 import { createServer } from 'node:http';

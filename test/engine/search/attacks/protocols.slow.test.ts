@@ -12,8 +12,13 @@ async function load(name: string, ...set: string[]) {
   const loading = await loadScenario(`test/bench/protocols/${file}.yaml`, { set });
   if (!loading.ok) throw new Error(loading.problems[0]!.message);
   const { scenario, catalogue } = loading.loaded;
-  const options = { record: 'full', calibrationCache: new WeakMap() } as const;
-  return { scenario, run: (seed: string, other = scenario) => runGuarded(other, seed, catalogue, options) };
+  const calibrationCache = new WeakMap();
+  return {
+    scenario,
+    run: (seed: string) => runGuarded(scenario, seed, catalogue, { calibrationCache }),
+    record: (seed: string, other = scenario) =>
+      runGuarded(other, seed, catalogue, { record: 'full', calibrationCache }),
+  };
 }
 
 test.each([
@@ -37,13 +42,13 @@ test.each([
 ])(
   'attacks on %s find %s, a plan repeats that, and the correct version passes',
   async (name, bug, likely) => {
-    const { scenario, run } = await load(name, `options.bug=${bug}`);
-    let outcome = await run(`${likely}+attacks`);
+    const { scenario, record } = await load(name, `options.bug=${bug}`);
+    let outcome = await record(`${likely}+attacks`);
     for (let number = 1; number <= 12 && outcome.verdict !== 'failed'; number += 1)
-      outcome = await run(`${number}+attacks`);
+      outcome = await record(`${number}+attacks`);
     const { seed, verdict } = outcome;
     expect(verdict).toBe('failed');
-    expect(firstDifference(outcome, await run(seed, planOf(scenario, outcome)))).toBeUndefined();
+    expect(firstDifference(outcome, await record(seed, planOf(scenario, outcome)))).toBeUndefined();
     expect((await (await load(name)).run(seed)).verdict).toBe('passed');
   },
 );
@@ -59,13 +64,13 @@ test('a client that finds the leader by itself is kept for a read at the old one
 });
 
 test('the target leader needs no set-up', async () => {
-  const { run } = await load(
+  const { record } = await load(
     'viewstamped',
     'faults=[{ at: 1s, for: 1s, pause: leader }]',
     'nemesis={ faults: [pause], every: 1500ms }',
     'duration=2s',
   );
-  for (const seed of '123') expect((await run(seed)).record!.hits[0]!.hosts).toEqual(['n1']);
+  for (const seed of '123') expect((await record(seed)).record!.hits[0]!.hosts).toEqual(['n1']);
 });
 
 test.each(['strong', 'eventual'])(

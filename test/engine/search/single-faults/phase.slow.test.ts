@@ -3,10 +3,11 @@ import { fileURLToPath } from 'node:url';
 import { afterEach, describe, expect, test, vi } from 'vitest';
 import type { Outcome } from '../../../../sim/engine/index.ts';
 import { firstDifference, planOf } from '../../../../sim/engine/run/plan.ts';
+import { singleFaultSeed } from '../../../../sim/engine/search/seed.ts';
 import { shrink } from '../../../../sim/engine/search/shrink/shrink.ts';
 import { singleFaultTable } from '../../../../sim/engine/search/strategies/single-faults/table.ts';
 import type { ScenarioValue } from '../../../../sim/main.ts';
-import { isRelease } from '../../../release.ts';
+import { isRelease, onceUnlessRelease } from '../../../release.ts';
 import { check } from '../../../results.ts';
 import { fixture, onlyFaults, phaseOf, resultOf, store } from './phase.ts';
 
@@ -27,27 +28,6 @@ const gateways = (MOVES: string, more: object = {}) => ({
 });
 
 test('every fault of the table is tried, and the plan of each run repeats it', async () => {
-  const tried = [];
-  for (const system of [
-    gateways('after any error'),
-    { machines: { n: fixture('log-store') }, workload: { type: 'kv' } },
-  ]) {
-    const { loaded, play, run } = await phaseOf(system, 'full');
-    const outcomes = await play();
-    expect(outcomes.at(-1)).toMatchObject({ verdict: 'passed', violations: [] });
-    const kinds = new Set<string>();
-    const addsKind = (outcome: Outcome) => {
-      const before = kinds.size;
-      for (const kind of faultsIn(triedIn([outcome]))) kinds.add(kind);
-      return kinds.size > before;
-    };
-    for (const outcome of outcomes.filter((each) => isRelease || addsKind(each)))
-      expect(
-        firstDifference(outcome, await run(outcome.seed, planOf(loaded.scenario, outcome))),
-        outcome.seed,
-      ).toBeUndefined();
-    tried.push(...triedIn(outcomes));
-  }
   // Synchronous file calls take no time, so the next test tries that fault.
   const elsewhere = ['stalled disk'];
   // These need other systems, which `lives.slow.test.ts` has.
@@ -57,7 +37,28 @@ test('every fault of the table is tried, and the plan of each run repeats it', a
     'removal for good, while cut off',
     'loss for good, after a catch-up from far behind',
   );
-  expect(faultsIn([...tried, ...elsewhere])).toEqual(new Set(singleFaultTable.map(({ name }) => name)));
+  const all = new Set(singleFaultTable.map(({ name }) => name));
+  const tried = new Set(elsewhere);
+  for (const system of [
+    { machines: { n: fixture('log-store') }, workload: { type: 'kv' } },
+    gateways('after any error'),
+  ]) {
+    const { loaded, run } = await phaseOf(system, 'full');
+    // Once every fault has been tried, the remaining parts only repeat them at other steps.
+    for (let [part, parts] = [1, 1]; part <= parts && (isRelease || tried.size < all.size); part += 1) {
+      const outcome = await run(singleFaultSeed(part));
+      expect(outcome).toMatchObject({ verdict: 'passed', violations: [] });
+      parts = outcome.singleFaults!.parts;
+      const faults = faultsIn(triedIn([outcome]));
+      if (isRelease || [...faults].some((fault) => !tried.has(fault)))
+        expect(
+          firstDifference(outcome, await run(outcome.seed, planOf(loaded.scenario, outcome))),
+          outcome.seed,
+        ).toBeUndefined();
+      for (const fault of faults) tried.add(fault);
+    }
+  }
+  expect(tried).toEqual(all);
 });
 
 test('a disk stalls at a sync', async () => {
@@ -117,7 +118,7 @@ test('a system gets twice as long to recover as the longest fault has lasted', a
 
 test('a long fault outlasts the bound of a check', async () => {
   onlyFaults('isolation');
-  const system = { ...store('falls back on a copy'), checks: [{ 'bounded-staleness': { within: '10m' } }] };
+  const system = { ...store('falls back on a copy'), checks: [{ 'bounded-staleness': { within: '3m' } }] };
   expect(await resultOf(system)).toBe('bounded-staleness');
 });
 
@@ -238,8 +239,13 @@ describe('a replica is lost for good', () => {
   test.each([true, false])(
     'and the failure names the assumption that rules that out (shrunk: %s)',
     async (shrink) => {
-      const system = gateways('when refused', { nemesis: { faults: ['kill', 'pause'] } });
-      const { failure } = await check(system as ScenarioValue, { seed: '1+single-faults', shrink, jobs: 0 });
+      onlyFaults('reboot of all servers', 'loss for good');
+      const system = gateways('when refused', {
+        nemesis: { faults: ['kill', 'pause'] },
+        checks: [{ progress: { within: '2s' } }],
+      });
+      const options = { seed: '1+single-faults', shrink, jobs: 0, ...onceUnlessRelease };
+      const { failure } = await check(system as ScenarioValue, options);
       expect(failure!.outcome.violations[0]!.check).toBe('progress');
       expect(failure!.excludedBy).toMatchObject({ allServers: true });
     },
@@ -251,6 +257,7 @@ test('a sweep begins with the phase, and its failure shrinks to the one fault', 
     seeds: 8,
     bail: true,
     jobs: 0,
+    ...onceUnlessRelease,
   });
   expect(outcomes[0]!.seed).toBe('1+single-faults');
   expect(failure!.shrunk!.scenario.faults).toHaveLength(1);

@@ -47,11 +47,12 @@ export async function phaseOf(given: object, record?: 'full') {
       outcomes.push(await run(singleFaultSeed(outcomes.length + 1)));
     return outcomes;
   }
-  return { loaded, run, play };
+  /** The first check that the phase finds violated, or else the verdict of its last part. */
+  async function result(): Promise<string> {
+    const { violations, verdict } = (await play()).at(-1)!;
+    return violations[0]?.check ?? verdict;
+  }
+  return { loaded, run, play, result };
 }
 
-/** The first check that the phase finds violated, or else the verdict of its last part. */
-export async function resultOf(given: object): Promise<string> {
-  const { violations, verdict } = (await (await phaseOf(given)).play()).at(-1)!;
-  return violations[0]?.check ?? verdict;
-}
+export const resultOf = async (given: object): Promise<string> => (await phaseOf(given)).result();

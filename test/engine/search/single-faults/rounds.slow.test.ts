@@ -5,7 +5,7 @@ import {
   preparations,
 } from '../../../../sim/engine/search/strategies/single-faults/data-round.ts';
 import { lockRound } from '../../../../sim/engine/search/strategies/single-faults/lock-round.ts';
-import { fixture, onlyFaults, resultOf, sessions, store } from './phase.ts';
+import { fixture, onlyFaults, phaseOf, resultOf, sessions, store } from './phase.ts';
 
 afterEach(() => vi.restoreAllMocks());
 
@@ -48,11 +48,11 @@ const settings: Record<string, object> = {
 };
 
 test.each(ofStores)('without the %s, no %s shows a store that %s', async (name, fault, bug) => {
-  const system = { ...store(bug), ...settings[bug] };
+  const { result } = await phaseOf({ ...store(bug), ...settings[bug] });
   onlyFaults(fault);
-  expect(await resultOf(system)).toMatch(/^(linearizable|bounded-staleness)$/);
+  expect(await result()).toMatch(/^(linearizable|bounded-staleness)$/);
   leaveOut(name);
-  expect(await resultOf(system)).toBe('passed');
+  expect(await result()).toBe('passed');
 });
 
 const ofClients = [
@@ -62,11 +62,11 @@ const ofClients = [
 
 test.each(ofClients)('without the %s, no %s shows a client that %s', async (name, fault, bug) => {
   const { machines, ...rest } = sessions(bug);
-  const system = { machines: { ...machines, backup: machines.store }, ...rest };
+  const { result } = await phaseOf({ machines: { ...machines, backup: machines.store }, ...rest });
   onlyFaults(fault);
-  expect(await resultOf(system)).toBe('linearizable');
+  expect(await result()).toBe('linearizable');
   leaveOut(name);
-  expect(await resultOf(system)).toBe('passed');
+  expect(await result()).toBe('passed');
 });
 
 const locks = (BUG = 'none') => ({
@@ -81,10 +81,11 @@ const ofLocks = [
 ] as const;
 
 test.each(ofLocks)('without the %s, no %s shows a lock server that %s', async (name, fault, bug) => {
+  const { result } = await phaseOf(locks(bug));
   onlyFaults(fault);
-  expect(await resultOf(locks(bug))).toBe('lease');
+  expect(await result()).toBe('lease');
   leaveOut(name);
-  expect(await resultOf(locks(bug))).toBe('passed');
+  expect(await result()).toBe('passed');
 });
 
 test('every part of a round has such a bug', () => {
