@@ -34,7 +34,7 @@ export { Heartbeat } from '../sim/engine/kernel/heartbeat.ts';
 export type { Pump } from '../sim/engine/kernel/loop.ts';
 export type { Plugin } from '../sim/engine/plugin.ts';
 export type { Run } from '../sim/engine/run/build.ts';
-export { type ActiveDriver, type Driver, type DriverContext, testCheck } from '../sim/engine/run/driver.ts';
+export type { ActiveDriver, Driver, DriverContext } from '../sim/engine/run/driver.ts';
 export { Clients } from '../sim/engine/run/drivers/clients.ts';
 export { startClient, unrecordedProgram } from '../sim/engine/run/drivers/generators.ts';
 export {
@@ -114,7 +114,13 @@ export type { Sweep, SweepFacts, SweepReason } from '../sim/engine/search/sweep-
 export { sumOfCounts } from '../sim/engine/search/unproven.ts';
 export { locationText } from '../sim/engine/source-location.ts';
 export type { RunReason } from '../sim/engine/verdict/reason.ts';
-export { amended, type Policy, undecidedEntry, violationEntries } from '../sim/engine/verdict/results.ts';
+export {
+  amended,
+  type Policy,
+  testCheck,
+  undecidedEntry,
+  violationEntries,
+} from '../sim/engine/verdict/results.ts';
 export type { SourceLocation, TraceEvent, TraceEventOf } from '../sim/engine/world/events.ts';
 export { allowsFault } from '../sim/engine/world/faults/permissions.ts';
 export { epochUs } from '../sim/engine/world/machines/clock.ts';

@@ -1,6 +1,6 @@
 /**
- * CI runs every test case. A release runs them again with more seeds, with whole sweeps in the place of single runs, and with other versions
- * of Node, of servers and of test runners, among them jest. `isRelease` is the only switch for that, and must not hide a case.
+ * CI tests every feature and rule. A release runs those tests again with more seeds and examples, with whole sweeps in the place of single runs, and with other versions
+ * of Node, of servers and of test runners, among them jest. `isRelease` is the only switch for that, and must not hide the only test of anything.
  */
 export const isRelease = process.env.SKERRY_RELEASE === '1' || process.env.SKERRY_LONG === '1';
 

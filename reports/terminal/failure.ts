@@ -1,7 +1,7 @@
 /** A failure in brief: its steps, and the few lines around them. `explanation.ts` has the long form, for replays and the verbose report. */
 
 import type { Finding } from '../../sim/engine/index.ts';
-import { testCheck } from '../../sim/engine/run/driver.ts';
+import { testCheck } from '../../sim/engine/verdict/results.ts';
 import { indented, type Style } from '../style.ts';
 import { exclusionTexts } from '../words/assumptions.ts';
 import { relianceTexts } from '../words/facts.ts';

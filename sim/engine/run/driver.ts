@@ -16,9 +16,6 @@ import type { Recorder } from './observing/recorder.ts';
 import type { RunEnding } from './phases/ending.ts';
 import type { RunContext } from './strategy.ts';
 
-/** The check that a run violates if its driver fails or does not finish. */
-export const testCheck = 'test';
-
 /** Tells the clients of a run what to do. A driver keeps no state between runs, so the same one can drive any number of them. */
 export interface Driver {
   /**

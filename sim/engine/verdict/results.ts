@@ -4,6 +4,9 @@ import { isWarning, type Violation } from '../../check/verdict.ts';
 import { invariant } from '../kernel/invariant.ts';
 import { mayHideViolation, type RunReason } from './reason.ts';
 
+/** The check that a run violates if its driver, such as the body of a test, fails or does not finish. */
+export const testCheck = 'test';
+
 /** The exemptions for a violation. `exemptions.ts` says when each applies, except for `not promised`; see `notPromised`. */
 export type RunExemption =
   'lost lease' | 'late expiry' | 'overruled write' | 'crashed holder' | 'damaged disk' | 'not promised';

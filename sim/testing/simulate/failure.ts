@@ -4,6 +4,7 @@ import { type SuggestedCommand, sweepFailureText, testFailureText } from '../../
 import type { Outcome } from '../../engine/index.ts';
 import { testHostId } from '../../engine/scenario/hosts.ts';
 import { locationText } from '../../engine/source-location.ts';
+import { testCheck } from '../../engine/verdict/results.ts';
 import { withVariable } from '../../platform/shell.ts';
 import { masked } from '../../programs/secrets/secrets.ts';
 import { errorLike, SimulationError } from '../check.ts';
@@ -30,7 +31,7 @@ export function failureError(
   if (outcome.unsupported !== undefined) return refusalError(location, outcome.unsupported);
   const finding = hasFailed && outcome.record !== undefined ? run.explain() : { outcome };
   const thrown = hasFailed && run.thrown?.error instanceof Error ? run.thrown.error : undefined;
-  const isOfCall = outcome.violations[0]?.check === 'test' && (isTimedOut(thrown) || isRefused(thrown));
+  const isOfCall = outcome.violations[0]?.check === testCheck && (isTimedOut(thrown) || isRefused(thrown));
   const commands: SuggestedCommand[] = [
     savedIn === undefined
       ? { what: 'this seed again', command: withVariable('SKERRY_SEED', seed, testCommand(location)) }
@@ -54,7 +55,7 @@ export function failureError(
       ...outcome.reasons.flatMap((reason) => (reason.type === 'set-up' && reason.failure.hint) || []),
       ...notes,
     ],
-    isStated: thrown !== undefined && outcome.violations[0]?.check === 'test',
+    isStated: thrown !== undefined && outcome.violations[0]?.check === testCheck,
   });
   return errorLike(thrown, text, {
     commands: savedIn === undefined ? commands : [],

@@ -1,7 +1,7 @@
 /** Everything that a slice could show, each with its distance from the violation. */
 
 import { countWhile, groupBy } from '../../../check/collections.ts';
-import { testCheck } from '../../run/driver.ts';
+import { testCheck } from '../../verdict/results.ts';
 import type { CounterexampleStep } from '../candidates.ts';
 import { fieldsOf } from '../notes.ts';
 import { isSignal } from '../socket-messages.ts';
