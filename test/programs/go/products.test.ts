@@ -42,7 +42,7 @@ describe('the guide', () => {
   test.each(commandsOf(fences))('$line', { timeout }, async ({ line, output }) => {
     const { code, out } = await skerry('raft-in-go', ...(parse(line).slice(2) as string[]));
     expect(code, out).toBe(output.startsWith('✗') ? 1 : 0);
-    expect(out).toContain('linearizable');
+    expect(out).toMatch(/linearizable/i);
   });
 });
 

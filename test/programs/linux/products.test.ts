@@ -24,7 +24,7 @@ test.each(commandsOf(fencesOf(readFileSync('docs/guides/executables.md', 'utf8')
     copy('examples/tokio-store', 'tokio-store');
     const { code, out } = await skerry('tokio-store', ...(parse(line).slice(2) as string[]));
     expect(code, out).toBe(output.startsWith('✗') ? 1 : 0);
-    expect(out).toContain('linearizable');
+    expect(out).toMatch(/linearizable/i);
   },
 );
 
