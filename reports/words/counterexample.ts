@@ -2,6 +2,7 @@
 
 import { isFileCall } from '../../sim/engine/explain/notes.ts';
 import type { CounterexampleStep, Operation, TraceEventOf } from '../../sim/engine/index.ts';
+import type { LostWrites } from '../../sim/engine/world/events.ts';
 import { counted, span } from '../numbers.ts';
 import { askPlugins } from '../plugin.ts';
 import { faultBegan, faultEnded, listed } from './faults.ts';
@@ -144,17 +145,20 @@ function diskLossTexts({ storage, changesLost, namesLost = [], writesLost }: Tra
   const writes = known ?? (name === undefined ? changesLost : 0);
   return [
     ...(name === undefined ? [] : [`lost the unsynced ${nameChangeText(name)}`]),
-    ...(writes === 0
-      ? []
-      : [lostWritesText(writes, onDisk?.map(({ file }) => file) ?? [], storage === 'torn')]),
+    ...(writes === 0 ? [] : [lostWritesText(writes, onDisk ?? [], storage === 'torn')]),
     ...(inMemory.length === 0 ? [] : [`lost ${inMemoryText(inMemory.map(({ file }) => file))}`]),
   ];
 }
 
 /** @param isTorn whether each sector of a write has survived or been lost by itself */
-function lostWritesText(count: number, files: readonly string[], isTorn: boolean): string {
-  const place = files.length > 0 ? ` to ${filesText(files)}` : '';
-  return `lost ${isTorn ? `${counted(count, 'sector')} of its unsynced writes` : counted(count, 'unsynced write')}${place}`;
+function lostWritesText(count: number, losses: readonly LostWrites[], isTorn: boolean): string {
+  const writes = isTorn
+    ? `${counted(count, 'sector')} of its unsynced writes`
+    : counted(count, 'unsynced write');
+  const place = losses.length > 0 ? ` to ${filesText(losses.map(({ file }) => file))}` : '';
+  const renamed = losses.find(({ writtenAs }) => writtenAs !== undefined);
+  const cause = renamed && ` (${renamed.writtenAs} was renamed to ${renamed.file} before it was synced)`;
+  return `lost ${writes}${place}${cause ?? ''}`;
 }
 
 function nameChangeText({ kind, name, to }: NonNullable<TraceEventOf<'kill'>['namesLost']>[number]): string {

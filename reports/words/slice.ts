@@ -31,9 +31,7 @@ export function sliceStepText(step: SliceStep): string {
     case 'timer':
       return `${step.host}: a timer fired, ${span(step.atUs - step.setUs)} after it was set`;
     case 'write':
-      return step.writtenAs === undefined
-        ? `${step.host} wrote to ${step.file} (not synced yet)`
-        : `${step.host} renamed ${step.writtenAs} to ${step.file} without syncing it first`;
+      return `${step.host} wrote to ${step.file} (not synced yet)`;
     case 'slow disk':
       return `${step.host}'s ${step.operation}${step.file === undefined ? '' : ` of ${step.file}`} took ${span(step.tookUs)}`;
     case 'state':

@@ -128,7 +128,5 @@ export type SliceStep = RunPoint &
         readonly type: 'write';
         readonly host: string;
         readonly file: string;
-        /** Its former name, if the file was renamed before that write had been synced. */
-        readonly writtenAs?: string;
       }
   );

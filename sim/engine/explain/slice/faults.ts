@@ -199,10 +199,10 @@ export function partsOfFault(fault: TracedFault, distance: number, { scene, turn
     ...(end === undefined || hidesEnd(fault) ? [begin] : [begin, end]).map((event) =>
       stepPart({ type: 'event', atUs: event.atUs, event }, placeOf(event), hosts, distance),
     ),
-    ...lostWrites(begin, scene, turns).map(({ turn, file, writtenAs }) => {
+    ...lostWrites(begin, scene, turns).map(({ turn, file }) => {
       const { event, atUs, host } = turn;
       return stepPart(
-        { type: 'write', event, atUs, host, file, ...(writtenAs && { writtenAs }) },
+        { type: 'write', event, atUs, host, file },
         endOf(turn),
         [host],
         distance + weights.suspect,
@@ -216,7 +216,7 @@ function lostWrites(
   death: TracedFault['begin'],
   { record }: Scene,
   turns: Turns,
-): { turn: Turn; file: string; writtenAs: string | undefined }[] {
+): { turn: Turn; file: string }[] {
   if (death.type !== 'kill') return [];
   return (death.writesLost ?? []).flatMap(({ file, wasInMemory, writtenAs }) => {
     // No sync would have saved it.
@@ -229,16 +229,11 @@ function lostWrites(
     );
     const isDurable = ({ atUs, files }: (typeof changes)[number]) =>
       files![file]!.unsynced === 0 || atUs < writtenBackUntilUs(death.atUs);
-    const unsynced = changes.slice(changes.findLastIndex(isDurable) + 1);
-    // The earlier ones may belong to the file that the rename has replaced. A name that came and went within one turn leaves no trace.
-    const rename =
-      writtenAs === undefined
-        ? undefined
-        : (unsynced.findLast(({ files }) => files![writtenAs] === null) ??
-          (unsynced.length === 1 ? unsynced[0] : undefined));
-    const write = rename ?? unsynced[0];
+    const [write, ...later] = changes.slice(changes.findLastIndex(isDurable) + 1);
+    // A rename may have come at any of these turns, and the writes before it went to the file that it has replaced.
+    if (writtenAs !== undefined && later.length > 0) return [];
     const turn = write && turns.at(write.event, death.host);
-    return turn === undefined ? [] : [{ turn, file, writtenAs: rename && writtenAs }];
+    return turn === undefined ? [] : [{ turn, file }];
   });
 }
 

@@ -75,7 +75,7 @@ export class Directory {
     if (from === to) return;
     this.#current.delete(from);
     this.#current.set(to, file);
-    file.renamed = { from, to, after: file.unsynced.at(-1) };
+    file.noteRename(from, to);
     this.#unsynced.push({ kind: 'rename', from, to, file });
   }
 

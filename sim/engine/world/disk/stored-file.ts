@@ -30,10 +30,6 @@ export class StoredFile {
   unsynced: ContentChange[] = [];
   /** The name that the file had before the run, as long as its content is the same. */
   installedAs: string | undefined;
-  /** Its latest rename, and the last change that was not durable at that time, if there was one. */
-  renamed:
-    | { readonly from: string; readonly to: string; readonly after: ContentChange | undefined }
-    | undefined;
   /** Grows whenever the content may have changed. */
   version = 0;
   /** The time of its last change, if an ordinary program has made one. */
@@ -43,6 +39,10 @@ export class StoredFile {
   /** How many syncs have dropped writes. Each open file compares this with the count that it has seen, like Linux's `errseq_t`. */
   syncFailures = 0;
 
+  /** Its latest rename, and the last change that was not durable at that time, if there was one. */
+  #rename:
+    | { readonly from: string; readonly to: string; readonly after: ContentChange | undefined }
+    | undefined;
   /** The last change that a lying sync claimed. */
   #claimed: ContentChange | undefined;
   /** The changes in `unsynced` that a sync of a range has made safe. They stay there until all earlier changes are settled, to keep their order. */
@@ -81,6 +81,20 @@ export class StoredFile {
     this.version += 1;
     this.current.apply(change);
     this.unsynced.push(this.#withDroppedPages(change));
+  }
+
+  noteRename(from: string, to: string): void {
+    this.#rename = { from, to, after: this.unsynced.at(-1) };
+  }
+
+  /**
+   * The name under which a change in `unsynced` was made, if the file has been renamed since.
+   * @param name its present name, which is the old one again if a power loss has undone the rename
+   */
+  formerName(name: string, change: ContentChange): string | undefined {
+    const rename = this.#rename;
+    const isOlder = rename?.to === name && this.unsynced.indexOf(change) < this.#countUpTo(rename.after);
+    return isOlder ? rename.from : undefined;
   }
 
   /** Whether readers see dropped writes that no sync will make durable. Only known with `hasPageCache`. */

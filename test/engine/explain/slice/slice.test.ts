@@ -212,16 +212,19 @@ describe('a crash', () => {
     expect(story.lines({ about: { hosts: ['n2'] } })[0]).toBe('n1 wrote to log (not synced yet)');
   });
 
-  test('shows a rename that has come before the sync', () => {
+  test('shows the write to a file that was renamed before its sync', () => {
     const story = new Story();
     story.timer('n1');
     story.expose({}, { log: { bytes: 2, unsynced: 1, end: '' } });
     const writesLost = [{ file: 'log', count: 1, writtenAs: 'log.tmp' }];
     story.kill('n1', { storage: 'lose-unsynced', changesLost: 1, writesLost });
-    expect(story.lines({ about: { hosts: ['n2'] } })[0]).toContain('renamed log.tmp to log');
+    expect(story.lines({ about: { hosts: ['n2'] } }).slice(0, 2)).toEqual([
+      'n1 wrote to log (not synced yet)',
+      'n1 was killed by a power failure and lost 1 unsynced write to log (log.tmp was renamed to log before it was synced)',
+    ]);
   });
 
-  test('does not take a write to the file that was replaced for that rename', () => {
+  test('does not blame a write that may have gone to the file that a rename has replaced', () => {
     const story = new Story();
     const unsynced = (bytes: number) => ({ bytes, unsynced: 1, end: '' });
     story.timer('n1');
@@ -230,7 +233,7 @@ describe('a crash', () => {
     story.expose({}, { log: unsynced(2) });
     const writesLost = [{ file: 'log', count: 1, writtenAs: 'log.tmp' }];
     story.kill('n1', { storage: 'lose-unsynced', changesLost: 1, writesLost });
-    expect(story.lines({ about: { hosts: ['n2'] } }).join()).not.toContain('renamed');
+    expect(story.lines({ about: { hosts: ['n2'] } }).join()).not.toContain('wrote to');
   });
 
   test('shows no write that was old enough to be written back', () => {

@@ -139,6 +139,15 @@ describe('a power loss', () => {
     expect(losses).toEqual([['b', writtenAs]]);
   });
 
+  test('does not blame a rename that it has undone', () => {
+    const files = synced('a');
+    files.write('a', 0, bytes('new'));
+    files.rename('a', 'b');
+    const losses: unknown[] = [];
+    files.losePower(loseAll, 'lose-all', (loss, name) => losses.push([name, loss]));
+    expect(losses).toEqual([['a', { unsyncedChanges: 1, syncedBytes: 0 }]]);
+  });
+
   test('can undo renames and removals', () => {
     const files = synced('a', 'b', 'c');
     files.rename('a', 'b');
