@@ -409,6 +409,7 @@ const layers: readonly Layer[] = [
       'sim/engine/world/programs/lock-pause.ts',
       'sim/engine/verdict/fatal-errors.ts',
       'sim/engine/verdict/reason.ts',
+      'sim/engine/verdict/results.ts',
       'sim/engine/search/undelivered.ts',
       'sim/engine/search/timings.ts',
       'sim/engine/source-location.ts',

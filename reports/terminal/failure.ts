@@ -1,6 +1,7 @@
 /** A failure in brief: its steps, and the few lines around them. `explanation.ts` has the long form, for replays and the verbose report. */
 
 import type { Finding } from '../../sim/engine/index.ts';
+import { testCheck } from '../../sim/engine/verdict/results.ts';
 import { indented, type Style } from '../style.ts';
 import { exclusionTexts } from '../words/assumptions.ts';
 import { relianceTexts } from '../words/facts.ts';
@@ -44,6 +45,6 @@ export function lockAdviceTexts(finding: Finding): string[] {
 export function failedChecksText(finding: Pick<Finding, 'outcome' | 'run'>): string {
   const violations = violationsOf(finding);
   const [first] = violations;
-  if (first === undefined || first.check === 'test' || first.cause?.kind !== undefined) return '';
+  if (first === undefined || first.check === testCheck || first.cause?.kind !== undefined) return '';
   return ` failed the ${violations.length === 1 ? 'check' : 'checks'} ${listed(violations.map(({ check }) => check))}`;
 }

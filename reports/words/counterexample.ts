@@ -2,7 +2,6 @@
 
 import { isFileCall } from '../../sim/engine/explain/notes.ts';
 import type { CounterexampleStep, Operation, TraceEventOf } from '../../sim/engine/index.ts';
-import type { LostWrites } from '../../sim/engine/world/events.ts';
 import { counted, span } from '../numbers.ts';
 import { askPlugins } from '../plugin.ts';
 import { faultBegan, faultEnded, listed } from './faults.ts';
@@ -151,14 +150,24 @@ function diskLossTexts({ storage, changesLost, namesLost = [], writesLost }: Tra
 }
 
 /** @param isTorn whether each sector of a write has survived or been lost by itself */
-function lostWritesText(count: number, losses: readonly LostWrites[], isTorn: boolean): string {
+function lostWritesText(
+  count: number,
+  losses: NonNullable<TraceEventOf<'kill'>['writesLost']>,
+  isTorn: boolean,
+): string {
   const writes = isTorn
     ? `${counted(count, 'sector')} of its unsynced writes`
     : counted(count, 'unsynced write');
   const place = losses.length > 0 ? ` to ${filesText(losses.map(({ file }) => file))}` : '';
   const renamed = losses.find(({ writtenAs }) => writtenAs !== undefined);
-  const cause = renamed && ` (${renamed.writtenAs} was renamed to ${renamed.file} before it was synced)`;
-  return `lost ${writes}${place}${cause ?? ''}`;
+  return `lost ${writes}${place}${renamed ? ` (${earlyRenameText(renamed.writtenAs!, renamed.file)})` : ''}`;
+}
+
+/** Leaves out the folder of the files, if it is the same. */
+function earlyRenameText(from: string, to: string): string {
+  const folder = to.slice(0, to.lastIndexOf('/') + 1);
+  const start = from.startsWith(folder) ? folder.length : 0;
+  return `${from.slice(start)} was renamed to ${to.slice(start)} before it was synced`;
 }
 
 function nameChangeText({ kind, name, to }: NonNullable<TraceEventOf<'kill'>['namesLost']>[number]): string {

@@ -212,6 +212,13 @@ describe('steps of a counterexample', () => {
       'n1 was killed by a power failure, lost the unsynced creation of index and lost 2 sectors of its unsynced writes to log',
     ],
     [
+      {
+        ...{ ...position, type: 'kill', host: 'n1', incarnation: 1, storage: 'lose-all', changesLost: 1 },
+        writesLost: [{ file: '/data/log', count: 1, writtenAs: '/data/log.tmp' }],
+      },
+      'n1 was killed by a power failure and lost 1 unsynced write to /data/log (log.tmp was renamed to log before it was synced)',
+    ],
+    [
       { ...position, type: 'kill', host: 'n1', incarnation: 1, storage: 'wipe', changesLost: 0 },
       'n1 was killed and lost its disk',
     ],
