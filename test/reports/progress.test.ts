@@ -1,5 +1,11 @@
 import { expect, onTestFinished, test, vi } from 'vitest';
-import { progressLine, recordingLine, type Standing, Tally } from '../../sim/cli/terminal/progress.ts';
+import {
+  progressLine,
+  recordingLine,
+  type Standing,
+  Tally,
+  withProgress,
+} from '../../sim/cli/terminal/progress.ts';
 import type { Terminal } from '../../sim/cli/terminal/terminal.ts';
 import type { Outcome } from '../../sim/engine/index.ts';
 
@@ -91,4 +97,20 @@ test('a long recording says what is going on, and when it has outlasted the budg
     'recording raft seed 2 for its counterexample   10s',
     'recording raft seed 2 for its counterexample   20s, past the budget',
   ]);
+});
+
+test('a task can name its next activity, and the time goes on', async () => {
+  vi.useFakeTimers();
+  onTestFinished(() => void vi.useRealTimers());
+  const say = vi.fn();
+  await withProgress(
+    'replaying',
+    { say, rewrite() {}, isLive: false } as unknown as Terminal,
+    async (_, show) => {
+      vi.advanceTimersByTime(10_000);
+      show('searching');
+      vi.advanceTimersByTime(10_000);
+    },
+  );
+  expect(say.mock.calls.flat()).toEqual(['replaying   10s', 'searching   20s']);
 });

@@ -1,6 +1,6 @@
 /** `simulate` inside the properties of fast-check. */
 import { fc, test } from '@fast-check/vitest';
-import { expect } from 'vitest';
+import { expect, onTestFinished } from 'vitest';
 import { simulate } from '../../../sim/testing/simulate/simulate.ts';
 import type { Sim } from '../../../sim/testing/simulate/types.ts';
 import { Lab } from './lab.ts';
@@ -60,4 +60,26 @@ test('with faults: [], nothing is discarded', async () => {
   const lab = new Lab();
   const property = fc.asyncProperty(lists, (values) => lab.simulate({ faults: [] }, writes(values, true)));
   expect(await fc.check(property, { numRuns: 10 })).toMatchObject({ failed: false, numSkips: 0 });
+});
+
+test('a property warns of runs that have ended at a crash', async () => {
+  const lab = new Lab();
+  const body = async (sim: Sim) => {
+    const [db] = await sim.machines('db', 1, () => ({ put() {} }));
+    const [app] = await sim.machines('app', 1, () => ({ put: () => db.put().catch(() => {}) }));
+    await app.put();
+  };
+  await fc.assert(
+    fc.asyncProperty(lists, () => lab.simulate({ faults: ['kill', 'packet'] }, body)),
+    { numRuns: 30 },
+  );
+  expect(lab.warnings).toContainEqual(expect.stringContaining('app1 crashed during put'));
+});
+
+test('a property may abandon its call, as fast-check does when its time is up', async () => {
+  const calls: Promise<unknown>[] = [];
+  onTestFinished(async () => void (await Promise.all(calls)));
+  const abandon = async () => void calls.push(simulate({ faults: [] }, (sim) => sim.sleep('1s')));
+  await fc.assert(fc.asyncProperty(lists, abandon), { numRuns: 1 });
+  expect(calls).toHaveLength(1);
 });
