@@ -26,12 +26,15 @@ function formatEvent(event: TraceEvent): string | undefined {
       const { stage, f, key, value } = event;
       const what = key === undefined ? f : `${f} ${JSON.stringify(key)}`;
       const shown = value === undefined ? '' : ` ${JSON.stringify(value)}`;
-      return stage === 'invoke' ? `${what}${shown} …` : `${what}: ${stage}${shown}`;
+      return stage === 'invoke'
+        ? `${what}${shown} …`
+        : `${what}: ${stage === 'info' ? 'outcome unknown' : stage}${shown}`;
     }
     case 'fault':
-      return faultBegan(event);
     case 'heal':
-      return faultEnded(event);
+      // The machine's own events tell of its death and its restart.
+      if (event.fault.kind === 'kill') return undefined;
+      return event.type === 'fault' ? faultBegan(event) : faultEnded(event);
     case 'recovery':
       return `recovery phase${fieldsText({ healed: event.core.join(', ') })}`;
     default:

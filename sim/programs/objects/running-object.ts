@@ -1,5 +1,6 @@
 /** The machines that a test starts, and the object that each of them builds at every boot. */
 import type { Host } from '../../../protocols/host.ts';
+import { isPrimitive } from '../../check/plain.ts';
 import type { Incarnation } from '../../engine/world/machines/incarnation.ts';
 import type { Machine } from '../../engine/world/machines/machine.ts';
 import type { Packet } from '../../engine/world/network/packet.ts';
@@ -17,6 +18,8 @@ export class ObjectMachine {
   running: RunningObject | undefined;
   /** The latest object that it has built. It tells methods from properties, even while the machine is down. */
   sample: unknown;
+  /** Whether two boots have built the very same object, whose state has therefore outlived a crash. */
+  hasReusedObject = false;
   #waiting: ((running: RunningObject) => void)[] = [];
 
   constructor(machine: Machine) {
@@ -35,6 +38,7 @@ export class ObjectMachine {
   }
 
   built(running: RunningObject, object: unknown): void {
+    this.hasReusedObject ||= object === this.sample && !isPrimitive(object);
     this.sample = running.object = object;
     running.isBuilt = true;
     running.readBacklog();

@@ -82,7 +82,7 @@ export class BodySearch implements Search<StepPlan> {
       isCutShort: body?.isCutShort === true,
       isStuck: outcome.violations[0]?.check === testCheck && body?.isFinished === false,
       hadFaults: (faults?.plan.faults.length ?? 0) > 0,
-      hasStored: body?.objects.haveStored === true,
+      usage: body?.usage,
       draws,
       thrown: body?.thrown,
       explain: this.#explain.bind(

@@ -16,10 +16,12 @@ import { Objects } from '../../programs/objects/objects.ts';
 import type { RunningObject } from '../../programs/objects/running-object.ts';
 import { type Arbitrary, type Draws, isArbitrary } from '../draws.ts';
 import { type RecordedCalls, TestCalls } from './calls.ts';
+import { seemsToLookUp } from './gaps.ts';
 import { isDiscard } from './property.ts';
 import type { Runner } from './runner.ts';
 import { connectTo, fetchFrom } from './scenario-clients.ts';
 import { ScriptedFaults } from './scripted-faults.ts';
+import type { BodyUsage } from './search.ts';
 import type { Sim, TestFault, Victims, VirtualTime } from './types.ts';
 import { BodyWaits, microseconds } from './waiting.ts';
 
@@ -60,6 +62,7 @@ export class RunningBody {
   #turns = 0;
   /** How many calls of `eventually` are under way. */
   #pollers = 0;
+  #hasAcceptedLookup = false;
 
   constructor(run: DriverContext, host: Host<never>, setting: BodySetting) {
     const { world } = run;
@@ -123,6 +126,12 @@ export class RunningBody {
         this.fail(runner.test.takeSoftError() ?? error);
       }
     });
+  }
+
+  get usage(): BodyUsage {
+    const { haveStored, machines } = this.objects;
+    const survivor = [...machines.values()].find(({ hasReusedObject }) => hasReusedObject)?.machine.id;
+    return { hasStored: haveStored, survivor, hasAcceptedLookup: this.#hasAcceptedLookup };
   }
 
   get stuckText(): string {
@@ -282,6 +291,7 @@ export class RunningBody {
         const result = await assertion();
         const soft = this.#setting.runner.test.takeSoftError();
         if (soft !== undefined) throw soft;
+        this.#hasAcceptedLookup ||= result === undefined && seemsToLookUp(assertion);
         if (result === undefined || result) return;
         throw new Error(
           `the assertion of sim.eventually still returned ${result} after ${formatDuration(withinUs)}`,

@@ -4,6 +4,16 @@ import { Crashed } from '../../programs/objects/crashed.ts';
 import type { Draws } from '../draws.ts';
 import type { TestCase } from '../saved-failures.ts';
 
+/** What a body has done in one run, as far as a pass may have to warn of it. */
+export interface BodyUsage {
+  /** Whether a machine has ended with something in its `storage`, or with a file. */
+  readonly hasStored: boolean;
+  /** A machine whose closure has returned the same object before and after a crash. */
+  readonly survivor: string | undefined;
+  /** Whether `eventually` has taken `undefined` for success, although its function seems to look something up. */
+  readonly hasAcceptedLookup: boolean;
+}
+
 export interface TestRun<Plan> {
   /** What repeats it. */
   readonly testCase: TestCase<Plan>;
@@ -15,8 +25,8 @@ export interface TestRun<Plan> {
   readonly isStuck: boolean;
   /** Whether a random fault has had an effect. */
   readonly hadFaults: boolean;
-  /** Whether a machine has ended with something in its `storage`, or with a file. */
-  readonly hasStored: boolean;
+  /** Undefined if the body never began. */
+  readonly usage: BodyUsage | undefined;
   readonly draws: Draws;
   /** The error that has ended it, if the body or a machine has thrown one. */
   readonly thrown: { readonly error: unknown } | undefined;

@@ -62,7 +62,7 @@ export function simulate(
 ): Promise<void>;
 export async function simulate(...given: unknown[]): Promise<void> {
   const [options, body] = typeof given[0] === 'function' ? [{}, given[0]] : given;
-  if (typeof body !== 'function' || typeof options === 'string')
+  if (typeof body !== 'function' || typeof options === 'string' || typeof given.at(-1) !== 'function')
     throw new TypeError(
       "simulate takes a body, with or without options before it, as in test('a name', () => simulate(async (sim) => { … }))",
     );

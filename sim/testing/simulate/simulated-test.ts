@@ -7,7 +7,7 @@ import type { SavedFailures, TestCase } from '../saved-failures.ts';
 import { seedInFocus } from '../seeds.ts';
 import { warningsOfPass } from '../warnings.ts';
 import { failureError, inconclusiveError } from './failure.ts';
-import { gapTexts, uncheckedCrashTexts } from './gaps.ts';
+import { gapTexts, lastingGapTexts } from './gaps.ts';
 import { discard, discardedMax, type Property } from './property.ts';
 import type { Runner } from './runner.ts';
 import { caseOf, isHopeless, type Search, type TestRun } from './search.ts';
@@ -110,7 +110,7 @@ export class SimulatedTest<Plan> {
     if (failure !== undefined) discard();
     const isSettled = property.runs.length >= settledRuns && property.discardedInRow === 0;
     if (!isSettled) property.runs.push(...runs);
-    this.#warnOf(uncheckedCrashTexts(property.runs));
+    this.#warnOf(lastingGapTexts(property.runs));
     const inconclusiveReasons = isSettled ? [] : this.#whyInconclusive(property.runs);
     const counts = (run: TestRun<Plan>) =>
       !this.#lacksFaults([run]) && !run.isCutShort && run.outcome.verdict !== 'inconclusive';

@@ -139,7 +139,7 @@ export class WorkloadSearch implements Search<Scenario> {
       isCutShort: false,
       isStuck: false,
       hadFaults: hadFaults(outcome),
-      hasStored: body?.objects.haveStored === true,
+      usage: body?.usage,
       draws,
       thrown: body?.thrown,
       explain: this.#explain.bind(this, testCase.plan, outcome, shrunk),

@@ -98,11 +98,64 @@ describe('a pass warns', () => {
     expect(warnings).toContainEqual(expect.stringContaining("'kill'"));
   });
 
+  test('of an object that has outlived a crash', async () => {
+    const restarts = (build: () => object) => async (sim: Sim) => {
+      sim.kill(await sim.machines('n', 1, build)).heal();
+      await sim.sleep('1s');
+    };
+    const shared = new Map();
+    expect(
+      await warningsOf(
+        calm,
+        restarts(() => shared),
+      ),
+    ).toEqual([expect.stringContaining('n1, whose closure returns the same object')]);
+    expect(
+      await warningsOf(
+        calm,
+        restarts(() => new Map()),
+      ),
+    ).toEqual([]);
+  });
+
+  test.each<[string, () => unknown, number]>([
+    ['a lookup that has found nothing', () => [1].find((each) => each === 2), 1],
+    ['a lookup that has found something', () => [1].find((each) => each === 1), 0],
+    ['an assertion', () => expect(1).toBe(1), 0],
+    [
+      'a call in braces',
+      () => {
+        [1].pop();
+      },
+      0,
+    ],
+  ])('of undefined from eventually only if that may mean "not yet": %s', async (_, assertion, count) => {
+    expect(await warningsOf(calm, (sim) => sim.eventually(assertion))).toHaveLength(count);
+  });
+
   test('that no message was sent, unless it has no faults of the network', async () => {
     const body = async (sim: Sim) => (await sim.machines('n', 1, () => ({ get: () => 1 })))[0].get();
     expect(await warningsOf({}, body)).toEqual([expect.stringContaining('no message')]);
     expect(await warningsOf({ faults: ['pause'] }, body)).toEqual([]);
   });
+});
+
+test('the trace of one seed tells of a crash once, and in plain words', async () => {
+  vi.stubEnv('SKERRY_SEED', '1');
+  const log = vi.spyOn(console, 'log').mockImplementation(() => {});
+  onTestFinished(() => {
+    log.mockRestore();
+    vi.unstubAllEnvs();
+  });
+  await passes(calm, async (sim) => {
+    const [node] = await sim.machines('n', 1, () => ({ wait: () => sim.sleep('1s') }));
+    setTimeout(() => sim.kill(node), 5);
+    await node.wait().catch(() => {});
+  });
+  expect(log.mock.calls.join().match(/was killed|outcome unknown/g)).toEqual([
+    'was killed',
+    'outcome unknown',
+  ]);
 });
 
 describe('a failure', () => {

@@ -138,6 +138,11 @@ test.each<[string, () => unknown, string]>([
   expect(message).toContain(advice);
 });
 
+test('options after the body are refused, since they would be ignored', async () => {
+  const { simulate } = await import('../../../sim/testing/simulate/simulate.ts');
+  await expect(Reflect.apply(simulate, undefined, [() => {}, calm])).rejects.toThrow('options before it');
+});
+
 test('fake timers are refused', async () => {
   vi.useFakeTimers();
   await expect(passes(calm, () => {}).finally(() => vi.useRealTimers())).rejects.toThrow(
