@@ -26,7 +26,7 @@ export function fateText({ sighting, run, timings, seeds, reason }: FailureFate)
     case 'none':
       return timings > 0
         ? `fixed: ${gone}${seeds ? `, and its scenario has passed ${counted(seeds, 'seed')}` : ''}`
-        : `${cannotTell}: this one run passes, but any change shifts its timing. Run its scenario`;
+        : `${cannotTell}: this one run passes, but any change shifts its timing. To find out, search its scenario again with skerry run`;
     case 'same':
       return `not fixed: ${stillFails[run]}`;
     case 'different':

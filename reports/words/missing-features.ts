@@ -15,7 +15,7 @@ const headings: Readonly<Record<MissingFeature['kind'], string>> = {
   'system-call': 'calls that returned an error because they are not simulated',
   option: 'options of system calls that were accepted, but have no effect',
   processor:
-    'few programs take random numbers straight from the processor, but here their runs would not repeat (--check-determinism tells)',
+    "this computer cannot hide the processor's random numbers; few programs use them, and --check-determinism tells whether yours does",
   'thread-switches': 'no run paused threads at their locks, so races between critical sections go unnoticed',
   'unlocked-memory':
     'threads only switched at system calls and locks, so races on unprotected memory go unnoticed',

@@ -43,3 +43,18 @@ test('each cause is announced once, with the first seed that shows it', () => {
     'store fails with seed 3: state lost in a crash',
   ]);
 });
+
+test.each([
+  [5000, ['store no longer fails with seed 1; other seeds must confirm the fix']],
+  [0, []],
+])('a saved seed that passes is only mentioned if the report is slow: after %d ms', (waitMs, lines) => {
+  vi.useFakeTimers();
+  onTestFinished(() => void vi.useRealTimers());
+  const say = vi.fn();
+  const announcements = new Announcements({ say, sayPalette: plainPalette } as unknown as Terminal);
+  announcements.savedSeedPassed(loaded, '1');
+  vi.advanceTimersByTime(waitMs);
+  announcements.callOff(loaded);
+  vi.runAllTimers();
+  expect(say.mock.calls.flat()).toEqual(lines);
+});

@@ -26,7 +26,7 @@ export interface Ended {
 }
 
 const saidIfSlow = [
-  /^.* fails with seed \S+: .*\n/gm,
+  /^.* fails with seed \S+[:;] .*\n/gm,
   /^ {2}to see it without waiting: .*\n/gm,
   /^ {2}saved a smaller failure .*\n/gm,
   /^.* {3}\S+ of \S+ seeds? {3}.*\n/gm,

@@ -48,6 +48,10 @@ test('a long sweep that has found a failure says how to end it', () => {
   expect(progressLine({ ...long, failures: 0 }, 200, false)).not.toContain('--bail');
 });
 
+test('the first seeds give no estimate of the time that is left', () => {
+  expect(progressLine({ ...standing, done: 2 }, 200, false)).not.toContain('left');
+});
+
 test('an expected failure is found', () => {
   expect(progressLine({ ...standing, isFailureExpected: true }, 200, false)).toContain('   1 found   ');
 });

@@ -43,7 +43,7 @@ export const run: Command = {
     seeds: {
       group: 'Seeds',
       value: 'N|FROM..TO|commit:N',
-      about: `A count, a range, or a count derived from the git commit. Pinned seeds come first. Default: ${seedsDefault}, or about 30 s of work for a single protocol or cluster`,
+      about: `A count, a range, or a count derived from the git commit. Pinned seeds come first. Default: ${seedsDefault}, but a single protocol or cluster gets about 30 s to 4 min of work`,
       example: '1..5000',
     },
     shard: { group: 'Seeds', value: 'I/N', about: 'Run one of N shards; see skerry merge', example: '3/20' },

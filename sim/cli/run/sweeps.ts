@@ -66,6 +66,7 @@ export async function* sweeps(
     ...createListener(terminal, deadline),
     ...(!plan.isThorough && {
       failed: announcements.failed.bind(announcements),
+      savedSeedPassed: announcements.savedSeedPassed.bind(announcements),
       previewed: announcements.previewed.bind(announcements),
     }),
   };

@@ -21,7 +21,7 @@ const symptomIn = (violation: Violation): string => symptomOf(causeOf(violation)
 export class Announcements {
   readonly #terminal: Terminal;
   readonly #names = new ScenarioNames();
-  /** By scenario and symptom: the timer of each announcement. */
+  /** By scenario and subject: the timer of each announcement. */
   readonly #timers = new Map<Loaded, Map<string, NodeJS.Timeout>>();
   /** By scenario: the seeds and symptoms of the failures that were announced. */
   readonly #told = new Map<Loaded, Set<string>>();
@@ -36,6 +36,14 @@ export class Announcements {
     if (timers.has(symptom)) return;
     const announce = () => this.#announce(loaded, seed, violation);
     timers.set(symptom, setTimeout(announce, announceAfterMs));
+  }
+
+  /** The seed of a saved failure has passed. A new program has new timings, so that alone confirms no fix. */
+  savedSeedPassed(loaded: Loaded, seed: string): void {
+    const { say, sayPalette } = this.#terminal;
+    const line = `${this.#names.headingOf(loaded)} no longer fails with seed ${seed}; other seeds must confirm the fix`;
+    const timer = setTimeout(() => say(sayPalette.faint(printable(line))), announceAfterMs);
+    getOrCreate(this.#timers, loaded, () => new Map()).set(line, timer);
   }
 
   /** A failure whose shrinking takes long has been saved as it was found. */

@@ -8,6 +8,8 @@ const lineMs = 10_000;
 const barWidth = 16;
 /** If a sweep has found a failure and has longer than this to go, its line says how to end it. */
 const longWaitMs = 60_000;
+/** The first seeds are often the longest, so the time that is left is only shown after this many. */
+const seedsForEstimate = 3;
 
 /** The state of a sweep. */
 export interface Standing {
@@ -45,7 +47,7 @@ export function progressLine(standing: Standing, columns: number, withBar: boole
       : `running for ${seconds}`;
   const failed = isFailureExpected ? `${grouped(failures)} found` : counted(failures, 'failure');
   const start = withBar ? [bar(part)] : [];
-  const end = left === undefined ? [] : [`${duration(left)} left`];
+  const end = left === undefined || done < seedsForEstimate ? [] : [`${duration(left)} left`];
   const isWaitOptional = failures > 0 && !isFailureExpected && (left ?? 0) > longWaitMs;
   const advice = isWaitOptional ? ['(Ctrl-C or --bail stops early)'] : [];
   if (standing.activity) {

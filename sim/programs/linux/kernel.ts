@@ -169,7 +169,8 @@ export class LinuxKernel implements KernelFacilities {
     this.zygote.affinity.countTurn();
     if (kind === pollsClock || kind === -SIGVTALRM) return this.#sleepForClock(thread);
     if (kind === lockReached || kind === lockIsBusy) return this.lockPauses!.handle(thread, kind);
-    if (kind === -SIGPROF && this.lockPauses?.giveWayToSpinning()) return this.#sleepForClock(thread);
+    if (kind === -SIGPROF && this.lockPauses?.giveWayToSpinning(this.processes.values()))
+      return this.#sleepForClock(thread);
     if (kind < 0) return this.#handleSignal(thread, trap);
     this.lockPauses?.countCall(thread);
     thread.process.goMonitor?.countCall();

@@ -76,6 +76,8 @@ export interface ScenarioListener extends ExamineListener {
   sweeping?(sweep: SweepStart): SweepListener;
   /** A run has failed unexpectedly, by a violation that is neither accepted nor a warning. It is examined when its sweep is over. */
   failed?(loaded: Loaded, seed: string, violation: Violation): void;
+  /** The seed of a saved failure has passed, and the sweep goes on. */
+  savedSeedPassed?(loaded: Loaded, seed: string): void;
 }
 
 interface SweepStart {
@@ -246,6 +248,7 @@ async function sweepScenario(
     stopsAtDamage: scenario.expect.verdict === 'failed' || (plan.bail === true && !mayAccept),
     isExhaustive: scenario.expect.verdict === 'passed' && mayAccept,
     onActivity: progress?.show,
+    onSavedSeedPassed: (seed: string) => listener?.savedSeedPassed?.(loaded, seed),
     triesTimings: asked === undefined ? hasDefaultSeeds || seeds.length > 1 : asked.seeds.kind !== 'one',
     signal: endOfSweeps(plan),
     isPart: asked?.shard !== undefined,

@@ -63,6 +63,8 @@ export interface SweepOptions extends SeedPlan, JobOptions, OneRunOptions {
   onOutcome?(outcome: Outcome): void;
   /** Called with a failed outcome once the ordinary seeds before it have finished, so that the first call does not depend on the workers. */
   onFailure?(outcome: Outcome): void;
+  /** Called with each of `savedSeeds` that now passes. */
+  onSavedSeedPassed?(seed: string): void;
   /** Called now and then with what a seed of many experiments is trying. */
   onActivity?(activity: string): void;
 }
@@ -161,6 +163,7 @@ async function trySavedSeeds(
     const result = await runUntil(signal, loaded, jobOf(seed, false, options), { ...options, pool }, false);
     if (result === undefined) break;
     results.push({ ...result, outcome: withPlaces(result.outcome, loaded) });
+    if (result.outcome.verdict === 'passed') options.onSavedSeedPassed?.(seed);
     if (result.outcome.verdict !== 'failed') continue;
     options.onFailure?.(result.outcome);
     if (!options.isTolerated?.(result.outcome)) break;

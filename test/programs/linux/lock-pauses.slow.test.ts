@@ -85,6 +85,12 @@ describe.skipIf(!canRunExecutables)(`pauses at locks (${withoutExecutables})`, (
     expect([code, out]).toEqual([exitCodes.ok, expect.stringContaining('was paused')]);
   });
 
+  test('give way to a thread that spins after overtaking another, even without a pause', async () => {
+    // No thread is paused in the recovery phase.
+    const file = scenarioOf('overtaking', '"sleep 1.1; ./counter spinning"', 'lockPauses: true');
+    expect((await skerry('replay', file, '--seed', '4')).code).toBe(exitCodes.ok);
+  });
+
   test('are left out of a replay if the failure was recorded without objdump, and a replay without it says so', async () => {
     const file = scenarioOf('doomed', '"./counter & sleep 0.15; exit 1"', 'lockPauses: true');
     const run = ['run', file, '--seed', '1', '--no-shrink'];

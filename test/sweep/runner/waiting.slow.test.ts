@@ -63,6 +63,12 @@ describe.skipIf(!canRunExecutables)(`a sweep of executables (${withoutExecutable
     });
   });
 
+  test('tells which saved seeds now pass', async () => {
+    const passed: string[] = [];
+    await jobsOf({ savedSeeds: ['9', '8'], onSavedSeedPassed: (seed) => passed.push(seed) }, ['8']);
+    expect(passed).toEqual(['9']);
+  });
+
   test('runs a saved seed only once, and counts one that is not its own only if it fails', async () => {
     expect(await jobsOf({ savedSeeds: ['3', '9', '8'] }, ['8'])).toEqual({
       jobs: ['3', '9', '8', '1', '2', '2 again'],

@@ -10,10 +10,10 @@ import { lockPauseEvent } from '../../../engine/world/programs/lock-pause.ts';
 import type { ProcessHost } from '../../../engine/world/programs/process-host.ts';
 import { unlessItFails } from '../abi/errors.ts';
 import { PROT_EXEC } from '../abi/flags.ts';
-import { lockIsBusy } from '../managed/layout.ts';
+import { lockIsBusy, lockReached } from '../managed/layout.ts';
 import type { AddressSpace } from '../processes/address-space.ts';
 import { codeAt } from '../processes/binaries.ts';
-import type { LinuxThread } from '../processes/process.ts';
+import type { LinuxProcess, LinuxThread } from '../processes/process.ts';
 import { Breakpoints } from './breakpoints.ts';
 import type { KernelClock } from './clock.ts';
 import { type CallWait, WaitQueue } from './wait.ts';
@@ -29,7 +29,7 @@ const stackWordsMax = 32;
 
 /** Whether the programs of a run use spin locks. All its machines share this, and stop pausing threads once one has met such a lock. */
 class SpinLocks {
-  /** Whether a thread has waited for a paused one without making system calls. That takes seconds of real time to notice. */
+  /** Whether a thread has waited for one at a lock without making system calls. That takes seconds of real time to notice. */
   wereMet = false;
 }
 
@@ -42,7 +42,6 @@ export class LockPauses {
   readonly #breakpoints = new WeakMap<AddressSpace, Breakpoints>();
   readonly #spinLocks: SpinLocks;
   readonly #earlyEnd = new WaitQueue();
-  #isPausing = false;
   /** No pause begins before this time. */
   #nextNs = 0;
 
@@ -95,7 +94,6 @@ export class LockPauses {
       });
     }
     this.#nextNs = nowNs + (1 + restFactor) * ms * 1e6;
-    this.#isPausing = true;
     this.onPause();
     return {
       attempt: () => (this.#spinLocks.wereMet ? 0 : undefined),
@@ -103,18 +101,16 @@ export class LockPauses {
       untilNs: nowNs + ms * 1e6,
       onSignal: 'later',
       isNoTimeout: true,
-      finish: () => {
-        this.#isPausing = false;
-      },
     };
   }
 
   /**
-   * To be called when a thread spins, since it may be waiting for the paused one. Ends the pause, and rules out further ones in this run.
-   * Returns false if no thread was paused.
+   * To be called when a thread spins, since it may be waiting for one that was paused or overtaken at a lock. Ends any pause, and rules
+   * out further ones in this run. Returns false if no thread stands at a lock.
    */
-  giveWayToSpinning(): boolean {
-    if (!this.#isPausing) return false;
+  giveWayToSpinning(processes: Iterable<LinuxProcess>): boolean {
+    const threads = [...processes].flatMap(({ threads, stop }) => (stop === undefined ? [...threads] : []));
+    if (!threads.some(({ trap }) => trap.kind === lockReached || trap.kind === lockIsBusy)) return false;
     this.#spinLocks.wereMet = true;
     this.#earlyEnd.notify();
     return true;
