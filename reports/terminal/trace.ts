@@ -32,8 +32,8 @@ function formatEvent(event: TraceEvent): string | undefined {
     }
     case 'fault':
     case 'heal':
-      // The machine's own events tell of its death and its restart.
-      if (event.fault.kind === 'kill') return undefined;
+      // The machine's own events report its death and its restart, but not the messages that it never sent.
+      if (event.fault.kind === 'kill' && (event.type === 'heal' || !event.fault.unsentTo)) return undefined;
       return event.type === 'fault' ? faultBegan(event) : faultEnded(event);
     case 'recovery':
       return `recovery phase${fieldsText({ healed: event.core.join(', ') })}`;

@@ -120,7 +120,8 @@ export class TrialReport {
       );
     const others = trial.peerRoutes.filter((route) => route !== titleOf(put) && route !== titleOf(get));
     if (others.length > 0) this.aside(`only for peers: ${others.slice(0, 8).join(', ')}`);
-    if (isDurable) this.good('a value survives a restart of all nodes (no power failure was tried yet)');
+    if (isDurable)
+      this.good('a value survives a restart of all nodes (power failures have not been tried yet)');
     else if (isDurable === false && keepsFiles(trial))
       this.caution(
         'after a restart of all nodes, the latest value cannot be read, although they seem to keep files',

@@ -1,6 +1,6 @@
 /**
- * Tells of failures on standard error while their sweep goes on and their report is being prepared: once for each cause.
- * It only gives the name of the anomaly and the seed, because shrinking changes the values and times.
+ * Tells of failures on standard error while their sweep goes on and their report is being prepared: once for each cause. It also tells of
+ * saved failures that now pass. It only gives the name of the anomaly and the seed, because shrinking changes values and times.
  */
 
 import { headlineOf, inSentence, printable } from '../../../reports/index.ts';
@@ -13,7 +13,7 @@ import type { Loaded } from '../../sweep/load/load.ts';
 import { ScenarioNames } from '../../sweep/load/scenario-names.ts';
 import type { Terminal } from './terminal.ts';
 
-/** A failure is announced if its report takes longer than this. */
+/** Something is announced if the report takes longer than this. */
 const announceAfterMs = 1_000;
 
 const symptomIn = (violation: Violation): string => symptomOf(causeOf(violation));
@@ -38,7 +38,7 @@ export class Announcements {
     timers.set(symptom, setTimeout(announce, announceAfterMs));
   }
 
-  /** The seed of a saved failure has passed. A new program has new timings, so that alone confirms no fix. */
+  /** The seed of a saved failure has passed. A changed program has new timings, so that alone confirms no fix. */
   savedSeedPassed(loaded: Loaded, seed: string): void {
     const { say, sayPalette } = this.#terminal;
     const line = `${this.#names.headingOf(loaded)} no longer fails with seed ${seed}; other seeds must confirm the fix`;

@@ -47,7 +47,8 @@ export function progressLine(standing: Standing, columns: number, withBar: boole
       : `running for ${seconds}`;
   const failed = isFailureExpected ? `${grouped(failures)} found` : counted(failures, 'failure');
   const start = withBar ? [bar(part)] : [];
-  const end = left === undefined || done < seedsForEstimate ? [] : [`${duration(left)} left`];
+  const isTooEarly = done < seedsForEstimate && standing.limitMs === undefined;
+  const end = left === undefined || isTooEarly ? [] : [`${duration(left)} left`];
   const isWaitOptional = failures > 0 && !isFailureExpected && (left ?? 0) > longWaitMs;
   const advice = isWaitOptional ? ['(Ctrl-C or --bail stops early)'] : [];
   if (standing.activity) {

@@ -5,15 +5,11 @@ import { crashesIn, type TestRun } from './search.ts';
 type Runs = readonly TestRun<unknown>[];
 
 /**
- * Guesses from its source whether a function returns a value and asserts nothing, as `() => map.get(key)` does. At run time, its
+ * Guesses from its source whether a function only looks up a value, as `() => map.get(key)` and `() => node.leader` do. At run time, its
  * `undefined` cannot be told from that of an assertion that has passed.
  */
-export function seemsToLookUp(task: () => unknown): boolean {
-  const source = String(task);
-  return (
-    /^(async\s*)?\(\)\s*=>\s*[^\s{]|\breturn\s+[^\s;}]/.test(source) && !/expect|assert|should/i.test(source)
-  );
-}
+export const seemsToLookUp = (task: () => unknown): boolean =>
+  /^(async\s*)?\(\)\s*=>\s*(await\s+)?[\w$.?[\]'"]+(\.(find\w*|get\w*|at)\(.*\))?$/s.test(String(task));
 
 /** Further runs do not take these texts back, so a property, which cannot tell its last run, can warn of them at once. */
 export function lastingGapTexts(runs: Runs): string[] {
@@ -28,12 +24,10 @@ export function lastingGapTexts(runs: Runs): string[] {
     ...(survivor === undefined
       ? []
       : [
-          `has lost no memory in the crashes of ${survivor}, whose closure returns the same object each time: create it inside the closure`,
+          `reused the same object after ${survivor} crashed, so any state in it survived: create it inside the closure`,
         ]),
     ...(runs.some(({ usage }) => usage?.hasAcceptedLookup)
-      ? [
-          'has passed sim.eventually with the result undefined, which counts as success: to wait for a value, add !== undefined; if the call only has to succeed, put it in braces',
-        ]
+      ? ['got undefined in sim.eventually, which counts as success: to wait for a value, add !== undefined']
       : []),
   ];
 }

@@ -109,7 +109,7 @@ describe('a pass warns', () => {
         calm,
         restarts(() => shared),
       ),
-    ).toEqual([expect.stringContaining('n1, whose closure returns the same object')]);
+    ).toEqual([expect.stringContaining('the same object after n1 crashed')]);
     expect(
       await warningsOf(
         calm,
@@ -121,6 +121,8 @@ describe('a pass warns', () => {
   test.each<[string, () => unknown, number]>([
     ['a lookup that has found nothing', () => [1].find((each) => each === 2), 1],
     ['a lookup that has found something', () => [1].find((each) => each === 1), 0],
+    ['a property that is missing', () => [1][1], 1],
+    ['a function that may assert something', () => console.assert([1].at(0)), 0],
     ['an assertion', () => expect(1).toBe(1), 0],
     [
       'a call in braces',

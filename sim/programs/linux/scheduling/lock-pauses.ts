@@ -26,11 +26,17 @@ const restFactor = 2;
 const aimAtAllOdds = [1, 4] as const;
 /** How many words of a thread's stack are searched for the code that has called a library. */
 const stackWordsMax = 32;
+/** A run in which threads spin more often than this takes too long, and may never end. */
+const spinsMax = 10;
 
 /** Whether the programs of a run use spin locks. All its machines share this, and stop pausing threads once one has met such a lock. */
 class SpinLocks {
-  /** Whether a thread has waited for one at a lock without making system calls. That takes seconds of real time to notice. */
-  wereMet = false;
+  /** How often a thread has spun while another was held up at a lock. Each time takes seconds of real time to notice. */
+  meetings = 0;
+
+  get wereMet(): boolean {
+    return this.meetings > 0;
+  }
 }
 
 export class LockPauses {
@@ -106,12 +112,12 @@ export class LockPauses {
 
   /**
    * To be called when a thread spins, since it may be waiting for one that was paused or overtaken at a lock. Ends any pause, and rules
-   * out further ones in this run. Returns false if no thread stands at a lock.
+   * out further ones in this run. Returns false if there is no such thread, or if threads have spun too often.
    */
   giveWayToSpinning(processes: Iterable<LinuxProcess>): boolean {
     const threads = [...processes].flatMap(({ threads, stop }) => (stop === undefined ? [...threads] : []));
     if (!threads.some(({ trap }) => trap.kind === lockReached || trap.kind === lockIsBusy)) return false;
-    this.#spinLocks.wereMet = true;
+    if (++this.#spinLocks.meetings > spinsMax) return false;
     this.#earlyEnd.notify();
     return true;
   }
