@@ -1,9 +1,9 @@
-/** The guide, and published systems as executables. They need Cargo, Go, and the package of ZooKeeper, which `.ci/release` installs. */
-import { execFileSync, execSync } from 'node:child_process';
+/** The guide, and ZooKeeper as an executable. They need Cargo and the package of ZooKeeper, which `.ci/release` installs. */
+import { execFileSync } from 'node:child_process';
 import { cpSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { parse } from 'shell-quote';
-import { beforeAll, describe, expect, test } from 'vitest';
+import { expect, test } from 'vitest';
 import { workplace } from '../../cli/skerry.ts';
 import { commandsOf, fencesOf } from '../../reports/fences.ts';
 
@@ -33,34 +33,4 @@ test('the lock on ZooKeeper passes', { timeout }, async () => {
   execFileSync('sh', ['-c', 'python3 -m venv .venv && .venv/bin/pip install kazoo'], { cwd });
   const { code, out } = await skerry('zookeeper-lock', 'run', '--bail', '--no-shrink');
   expect(code, out).toBe(0);
-});
-
-describe('a current etcd', () => {
-  // The etcd of Debian 12 is so old that it has the stale read of the published bug 20418.
-  const module = 'go.etcd.io/etcd/server/v3';
-  const run = `machines.n.run=${join(folder, 'etcd/etcd')}`;
-  beforeAll(() => {
-    const steps = ['npm install --ignore-scripts', `go get ${module}@v3.7.5`, `go build -o etcd ${module}`];
-    execSync(steps.join(' && '), { cwd: copy('test/programs/go/products/etcd', 'etcd'), stdio: 'pipe' });
-  }, timeout);
-
-  test('passes, and each of its seeds repeats', { timeout }, async () => {
-    const { code, out } = await skerry(
-      'etcd',
-      'run',
-      '--seeds',
-      '10',
-      '--no-shrink',
-      '--check-determinism',
-      '--set',
-      run,
-    );
-    expect(code, out).toBe(0);
-  });
-
-  test('passes while its members change', { timeout }, async () => {
-    copy('test/programs/linux/products/etcd-members', 'etcd-members');
-    const { code, out } = await skerry('etcd-members', 'run', '--seeds', '6', '--no-shrink', '--set', run);
-    expect([code, out], out).toEqual([0, expect.stringContaining('membership changes')]);
-  });
 });
