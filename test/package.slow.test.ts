@@ -366,7 +366,7 @@ if (isRelease)
       const { stdout } = await project.run('npx skerry run ledger.yaml --seed 1 --no-shrink --reporter json');
       const [{ fingerprint }] = JSON.parse(stdout).results;
       await project.output(
-        `FINGERPRINT=${fingerprint} NODE_OPTIONS=--experimental-vm-modules npx jest guards`,
+        `FINGERPRINT=${fingerprint} NODE_OPTIONS=--experimental-vm-modules npx jest --testMatch '**/guards.jest.mjs'`,
       );
     });
   });
