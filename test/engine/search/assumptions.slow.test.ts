@@ -40,7 +40,9 @@ const laws: Record<keyof Assumptions, readonly [value: unknown, holds: (run: Run
   majorityUp: [
     true,
     ({ world, faults }) =>
-      2 * [...faults.down].filter(({ id }) => world.servers.includes(id)).length < world.servers.length,
+      (world.membership?.possible ?? [world.servers]).every(
+        (members) => 2 * [...faults.down].filter(({ id }) => members.includes(id)).length < members.length,
+      ),
   ],
   clientsStayUp: [true, ({ world }) => world.clientMachines.every(({ kills }) => kills === 0)],
   sequentialClients: [true, ({ recorder }) => recorder.callsInFlight <= 1],
@@ -55,7 +57,9 @@ const laws: Record<keyof Assumptions, readonly [value: unknown, holds: (run: Run
   synchrony: [
     true,
     ({ faults, scenario }) =>
-      scenario.network.loss[0] === 0 && faults.started.every(({ line }) => line.fault.kind === 'kill'),
+      scenario.network.loss[0] === 0 &&
+      // A client that cancels or closes only uses its library.
+      faults.started.every(({ line }) => line.fault.kind === 'kill' || line.fault.kind === 'client'),
   ],
 };
 

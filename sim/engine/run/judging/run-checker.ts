@@ -51,10 +51,13 @@ function withLongWait(entry: ResultEntry, { timing }: Judged, waitedUs: number):
     : entry;
 }
 
+/** A check ends its message with how to allow more time. That is no help once the wait has ended in time. */
+const withoutAdvice = (message: string): string => message.replace(/; if [^;]*$/, '');
+
 const asLongLasting = ({ check, message, ...violation }: Violation, lastedUs: number): Violation => ({
   ...violation,
   check,
-  message: `${message}. That ended by itself, as with an expiry, but only after at least ${showUs(lastedUs)} without faults or writes`,
+  message: `${withoutAdvice(message)}. That ended by itself, as with an expiry, but only after at least ${showUs(lastedUs)} without faults or writes`,
   cause: { name: `${check} only holds after a long wait`, severity: 'warning' },
   variant: 'long-lasting',
 });

@@ -79,7 +79,7 @@ export const stepFaultKinds: readonly StepFaultKind[] = [
     }),
   },
   {
-    needs: ['partition', 'halves'],
+    needs: ['partition', 'bridge'],
     at: messages,
     weight: 1,
     draw: ({ actor, message }) => ({

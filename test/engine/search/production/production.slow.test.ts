@@ -4,6 +4,7 @@ import { describe, expect, test } from 'vitest';
 import type { Protocol } from '../../../../protocols/protocol.ts';
 import { raft } from '../../../../protocols/raft/main.ts';
 import { exclusionTexts } from '../../../../reports/words/assumptions.ts';
+import { isWarning } from '../../../../sim/check/verdict.ts';
 import {
   exclusionsFor,
   exclusionsOfLastingFaults,
@@ -114,12 +115,20 @@ describe.each(Object.entries(cases))('%s', (_, { protocol, lines, strategy, chec
   });
 
   test('passes without its bug', async () => {
-    const verdicts = verdictsOf(
-      await subject(protocol, `${lines}\noptions: { bug: false }`).runs(strategy, repetitions(12)),
+    const outcomes = await subject(protocol, `${lines}\noptions: { bug: false }`).runs(
+      strategy,
+      repetitions(12),
     );
-    expect(verdicts).toContain('passed');
-    expect(verdicts).not.toContain('failed');
+    expect(verdictsOf(outcomes)).toContain('passed');
+    expect(outcomes.flatMap(({ violations }) => violations.filter((each) => !isWarning(each)))).toEqual([]);
   });
+});
+
+test('a cache that stays stale until its entry expires gets a warning, which does not suggest waiting longer', async () => {
+  const lines = `checks: [fresh-at-rest]\n${only('partition')}\noptions: { bug: false }`;
+  const { violations } = (await subject(own.cacheWithoutTtl, lines).runs('clients', 30)).at(-1)!;
+  expect(violations.map(isWarning)).toEqual([true]);
+  expect(violations[0]!.message).toMatch(/left alone for \d+ s\. That ended by itself/);
 });
 
 describe('a saga that its client runs', () => {
