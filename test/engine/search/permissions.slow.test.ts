@@ -146,6 +146,19 @@ test.each(strategies.map(({ name }) => name))('every fault of the strategy %s is
   ),
 );
 
+test('the strategy few cuts single links only if the nemesis has bridges', async () => {
+  const cutsWith = async (variant: string) => {
+    const faults = [{ kind: 'partition', weight: 1, variants: [variant] } as const];
+    const nemesis: NemesisSpec = { ...fc.sample(nemeses, 1)[0]!, faults, targets: ['all'] };
+    const outcomes = await Promise.all([...'012345'].map((seed) => runWith(nemesis, `${seed}+few`)));
+    return new Set(
+      outcomes.flatMap(({ record }) => record!.faults.flatMap(({ fault }) => variantsOf(fault))),
+    );
+  };
+  expect(await cutsWith('halves')).not.toContain('bridge');
+  expect(await cutsWith('bridge')).toContain('bridge');
+});
+
 test('an exploration crashes only the servers that the nemesis may, and as it may', async () => {
   const nemesis: NemesisSpec = {
     ...fc.sample(nemeses, 1)[0]!,

@@ -120,7 +120,9 @@ describe.each(Object.entries(cases))('%s', (_, { protocol, lines, strategy, chec
       repetitions(12),
     );
     expect(verdictsOf(outcomes)).toContain('passed');
-    expect(outcomes.flatMap(({ violations }) => violations.filter((each) => !isWarning(each)))).toEqual([]);
+    // A cache may warn that it stays stale until an entry expires.
+    const violations = outcomes.flatMap((outcome) => outcome.violations);
+    expect(violations.filter(({ variant }) => variant !== 'long-lasting')).toEqual([]);
   });
 });
 
