@@ -72,7 +72,7 @@ export default defineConfig({
     isolate: false,
     server: { deps: { external: [/\/dist\/[^/]+\.js$/] } },
     // Otherwise every run compiles a thousand files again.
-    experimental: { fsModuleCache: true },
+    fsModuleCache: true,
     // The default leaves one processor idle, which is half of a machine of two.
     maxWorkers: availableParallelism(),
     sequence: { sequencer: SlowestFirst },

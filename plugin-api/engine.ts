@@ -5,7 +5,7 @@ export type { Host, HostId } from '../protocols/host.ts';
 export { answerOf, isServerFailure, isThrottled, isWorking } from '../sim/check/answers.ts';
 export type { PeriodUs } from '../sim/check/availability.ts';
 export { type BugIdentity, bySeverity, type Cause, type Severity } from '../sim/check/cause.ts';
-export { addTo, distinctBy, getOrCreate, groupBy, maxBy } from '../sim/check/collections.ts';
+export { addTo, distinctBy, getOrCreate, maxBy } from '../sim/check/collections.ts';
 export type { PluginData } from '../sim/check/evidence.ts';
 export type { History, Operation } from '../sim/check/history.ts';
 export { hintFor } from '../sim/check/names/nearest.ts';

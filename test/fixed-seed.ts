@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 /**
  * Property tests draw the same values in every run, so that a failure comes from the change under test. Long runs draw new

@@ -1,5 +1,4 @@
 /** The diagnosis of programs that died or served nobody: what they printed, where they listened, and what to change. */
-import { groupBy } from '../../sim/check/collections.ts';
 import type { Outcome, RefusedConnection, SetUpFailure, UnhealthyProgram } from '../../sim/engine/index.ts';
 import { counted } from '../numbers.ts';
 import { printable } from '../printable.ts';
@@ -113,7 +112,7 @@ export function refusalLines(connections: readonly RefusedConnection[]): string[
   const lastingFirst = connections.toSorted(
     (left, right) => Number(left.wasAccepted) - Number(right.wasAccepted),
   );
-  const lines = [...groupBy(lastingFirst, fate)].map(([text, all]) => {
+  const lines = [...Map.groupBy(lastingFirst, fate)].map(([text, all]) => {
     const count = all.reduce((sum, connection) => sum + connection.count, 0);
     const senders = all.map(({ from }) => from).sort();
     return `  ${printable(text)}: ${counted(count, 'attempt')} by ${senders.join(', ')}`;

@@ -1,5 +1,5 @@
 /** The facts that checks need and have not got. */
-import { distinctBy, groupBy } from '../../sim/check/collections.ts';
+import { distinctBy } from '../../sim/check/collections.ts';
 import type { Finding, RunReason, Sweep } from '../../sim/engine/index.ts';
 import { listed } from './faults.ts';
 
@@ -29,7 +29,7 @@ export function missingFactsAdvice(reasons: readonly RunReason[], hasHost: boole
 /** The checks that reports would bring. Their facts follow, a line for each, unless it is still open which contract suits the system. */
 export function offerLines({ unusedChecks = [] }: Pick<Sweep, 'unusedChecks'>): string[] {
   const offers = unusedChecks.filter(({ needs }) => needs.length > 0);
-  const contracts = groupBy(offers, ({ needs }) => needs[0]!.contract);
+  const contracts = Map.groupBy(offers, ({ needs }) => needs[0]!.contract);
   return [...contracts].flatMap(([contract, some]) => {
     const facts = distinctBy(some.flatMap(({ needs }) => needs.map(({ signature }) => signature)));
     const start = `could also check: ${listed(some.map(({ check }) => check))}, if machines report`;

@@ -1,6 +1,5 @@
 /** Which faults and settings a shrunk failure needs. Each function returns one sentence at most. */
 
-import { groupBy } from '../../sim/check/collections.ts';
 import { fewFaults } from '../../sim/engine/explain/few-faults.ts';
 import type { Finding, Shrunk } from '../../sim/engine/index.ts';
 import { faultName, listed } from './faults.ts';
@@ -21,7 +20,7 @@ export function neededFaultTexts(names: readonly string[]): string[] {
 
 /** Two faults may have the same name, as when each loses one packet of a kind. */
 const distinct = (names: readonly string[]): string[] =>
-  [...groupBy(names, (name) => name)].map(([name, { length }]) =>
+  [...Map.groupBy(names, (name) => name)].map(([name, { length }]) =>
     length > 1 ? `${name} (${length} times)` : name,
   );
 

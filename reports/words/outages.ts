@@ -1,5 +1,4 @@
 /** What the outages of a sweep did to clients, in words. */
-import { groupBy } from '../../sim/check/collections.ts';
 import { type OutageEffect, totalUsOf } from '../../sim/check/outages.ts';
 import type { Outage, OutageSubject } from '../../sim/engine/index.ts';
 import { listed } from './faults.ts';
@@ -9,9 +8,9 @@ export function outageLines(outages: readonly Outage[]): string[] {
   const sorted = outages.toSorted(
     (left, right) => Number(right.state === 'down') - Number(left.state === 'down'),
   );
-  return [...groupBy(sorted, ({ affected }) => subjectOf(affected))]
+  return [...Map.groupBy(sorted, ({ affected }) => subjectOf(affected))]
     .map(([subject, ofSubject]) => {
-      const parts = [...groupBy(ofSubject, effectText)].map(
+      const parts = [...Map.groupBy(ofSubject, effectText)].map(
         ([effect, alike]) => `${alike.map(({ state }) => state).join(' or ')}, ${effect}`,
       );
       return `while ${subject} ${parts.join('; while ')}`;

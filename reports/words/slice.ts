@@ -1,6 +1,5 @@
 /** The steps of a causal slice in words: exchanges of messages, changes of state, timers and writes. */
 
-import { groupBy } from '../../sim/check/collections.ts';
 import { isMap, isObject } from '../../sim/check/plain.ts';
 import type {
   CounterexampleStep,
@@ -107,7 +106,7 @@ export function exchangeText({ requests, answers, repetition }: Exchange, namesE
       text: parts.filter((part) => part !== '').join(', '),
     };
   });
-  const groups = [...groupBy(outcomes, ({ text }) => text)];
+  const groups = [...Map.groupBy(outcomes, ({ text }) => text)];
   // The arrows of a diagram show who has received a message, but not who has sent each of several.
   const isUnnamed = groups.length === 1 && (namesEnds || !isToOne || passages.length === 1);
   const texts = groups.flatMap(([text, alike]) => {

@@ -1,6 +1,5 @@
 /** The steps of a counterexample in whole sentences, for readers who do not know the notation of diagrams. */
 
-import { groupBy } from '../../sim/check/collections.ts';
 import type {
   CounterexampleStep,
   MessagePassage,
@@ -91,7 +90,7 @@ function exchangeSentences({ requests, answers }: Exchange): string[] {
     ...sentencesAbout('message', requests, contentsText),
     ...sentencesAbout('message', requests, fateText),
     ...(requests.length > 0
-      ? [...groupBy(answers, answerText)].map(([text, alike]) => `${ends(alike, 'from')} ${text}`)
+      ? [...Map.groupBy(answers, answerText)].map(([text, alike]) => `${ends(alike, 'from')} ${text}`)
       : sentencesAbout('answer', answers, contentsText)),
     ...sentencesAbout('answer', answers, fateText),
   ];
@@ -104,7 +103,7 @@ function sentencesAbout(
   predicateOf: (passage: MessagePassage) => string,
 ): string[] {
   const side = passages.every(({ to }) => to === passages[0]!.to) ? 'from' : 'to';
-  return [...groupBy(passages, predicateOf)].flatMap(([predicate, alike]) => {
+  return [...Map.groupBy(passages, predicateOf)].flatMap(([predicate, alike]) => {
     const which = alike.length === passages.length ? '' : ` ${side} ${ends(alike, side)}`;
     return predicate === '' ? [] : `The ${noun}${which} ${predicate}`;
   });

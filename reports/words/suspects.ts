@@ -1,5 +1,4 @@
 /** Why a step of a counterexample is a suspect, in words. */
-import { groupBy } from '../../sim/check/collections.ts';
 import type { Counterexample, CounterexampleStep, SuspectStep } from '../../sim/engine/index.ts';
 import { grouped } from '../numbers.ts';
 import { listed } from './faults.ts';
@@ -13,7 +12,7 @@ export const suspectStepsOf = ({
 
 /** One sentence for each reason: `Possible cause: n3 acted on a duplicate copy message; in 20 passing runs, that never happened.` */
 export function suspectReasons({ suspects = [] }: Pick<Counterexample, 'suspects'>): string[] {
-  return [...groupBy(suspects, ({ order }) => JSON.stringify(order)).values()].map((same, at) => {
+  return [...Map.groupBy(suspects, ({ order }) => JSON.stringify(order)).values()].map((same, at) => {
     const { order, passing } = same[0]!;
     const hosts = listed([...new Set(same.map(({ host }) => host))].sort());
     const rarity =

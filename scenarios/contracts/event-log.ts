@@ -3,7 +3,6 @@
  * `poll` whose key is a partition reads on in it, and an `assign` with the key `beginning` makes such polls start over.
  */
 import { duration, flag } from '../../protocols/options.ts';
-import { groupBy } from '../../sim/check/collections.ts';
 import {
   eventLog,
   failed,
@@ -105,7 +104,7 @@ function roundsIn(operations: History): Round[] {
   const starts = reads.flatMap(({ f }, at) => (f === 'assign' ? [at] : []));
   return starts.map((at, index) => ({
     start: reads[at]!,
-    polls: groupBy(reads.slice(at + 1, starts[index + 1]), ({ key }) => key),
+    polls: Map.groupBy(reads.slice(at + 1, starts[index + 1]), ({ key }) => key),
   }));
 }
 

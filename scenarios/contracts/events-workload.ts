@@ -2,7 +2,7 @@
 
 import { eventLogClients, type LogConsumer, type LoggedEvent } from '../../protocols/contracts/event-log.ts';
 import { isRefused } from '../../protocols/host.ts';
-import { distinctBy, groupBy } from '../../sim/check/collections.ts';
+import { distinctBy } from '../../sim/check/collections.ts';
 import type { History } from '../../sim/check/index.ts';
 import { show } from '../../sim/check/plain.ts';
 import type { FinalOperations, ReaderContext } from '../../sim/engine/index.ts';
@@ -189,7 +189,7 @@ function byPartition(method: string, result: readonly LoggedEvent[]): Polled {
     throw new TypeError(
       `${method} must resolve with a list of [partition, offset, event], not ${show(result)}`,
     );
-  const groups = [...groupBy<LoggedEvent, string>(result, ([partition]) => partition)];
+  const groups = [...Map.groupBy<string, LoggedEvent>(result, ([partition]) => partition)];
   return Object.fromEntries(
     groups.map(([partition, some]) => [partition, some.map(([, offset, event]) => [offset, event])]),
   );

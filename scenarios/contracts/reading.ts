@@ -1,7 +1,7 @@
 /** What the checks of all contracts need in order to read facts. */
 import type { Fact, FactKind, FactTable } from '../../protocols/building-blocks/fact.ts';
 import { flag } from '../../protocols/options.ts';
-import { getOrCreate, groupBy } from '../../sim/check/collections.ts';
+import { getOrCreate } from '../../sim/check/collections.ts';
 import {
   type Invariant,
   type Observation,
@@ -62,7 +62,9 @@ export const byMount = <F extends Fact, State>(
         if (first === undefined) return [];
         // Nearly all machines have only one mount, and grouping takes longer than most checks.
         if (reports.every(({ mount }) => mount === first)) return [read(first, reports, host)];
-        return [...groupBy(reports, ({ mount }) => mount)].map(([mount, some]) => read(mount, some, host));
+        return [...Map.groupBy(reports, ({ mount }) => mount)].map(([mount, some]) =>
+          read(mount, some, host),
+        );
       };
     },
   });

@@ -3,7 +3,7 @@
  * accounts of a transfer reports its decision after the first. So each change of a machine's money is also paired with its opposite.
  */
 import type { CommitFact } from '../../protocols/contracts/index.ts';
-import { countWhile, getOrCreate, groupBy } from '../../sim/check/collections.ts';
+import { countWhile, getOrCreate } from '../../sim/check/collections.ts';
 import type { ShownState } from '../../sim/check/evidence.ts';
 import type { Observation } from '../../sim/check/index.ts';
 
@@ -59,13 +59,16 @@ export class Transactions {
   }
 
   #findSuspects(): Suspect[] {
-    const commits = groupBy(this.#reported.filter(isCommit), ({ host }) => host);
+    const commits = Map.groupBy(this.#reported.filter(isCommit), ({ host }) => host);
     const changes: Change[] = this.#changes.map((change) => ({
       ...change,
       transactions: committedAround(change.atUs, commits.get(change.host) ?? []),
     }));
-    const lone = groupBy(pairings.reduce(withoutOpposites, changes), ({ transactions }) => transactions[0]);
-    const suspects = [...groupBy(this.#reported, ({ fact }) => fact.transaction)].flatMap(
+    const lone = Map.groupBy(
+      pairings.reduce(withoutOpposites, changes),
+      ({ transactions }) => transactions[0],
+    );
+    const suspects = [...Map.groupBy(this.#reported, ({ fact }) => fact.transaction)].flatMap(
       ([transaction, reported]) => {
         const unpaired = lone.get(transaction) ?? [];
         const split = splitOf(reported);

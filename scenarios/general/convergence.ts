@@ -1,7 +1,6 @@
 /** How the check `convergence` judges a run: reads must agree once the copies have settled, and must not go back after the final faults. */
 
 import type { OptionValues } from '../../protocols/options.ts';
-import { groupBy } from '../../sim/check/collections.ts';
 import { writtenBy } from '../../sim/check/consistency/registers.ts';
 import {
   checkers,
@@ -68,7 +67,7 @@ function agreement(run: FinishedRun, options: OptionValues, healedUs: number): V
 
 /** For each key that was read before a moment: the last of those reads, the later ones, and all of its operations. */
 const readsAround = (history: History, atUs: number) =>
-  [...groupBy(history, ({ key }) => key).values()].flatMap((operations) => {
+  [...Map.groupBy(history, ({ key }) => key).values()].flatMap((operations) => {
     const reads = operations.filter((operation) => operation.f === 'get' && hasRead(operation));
     const at = reads.findLastIndex(({ callUs = 0 }) => callUs <= atUs);
     return at < 0

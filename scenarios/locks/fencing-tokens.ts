@@ -1,5 +1,4 @@
 /** Fencing as clients see it, so that it can be checked for any lock (Kleppmann, *How to do distributed locking*, 2016). */
-import { groupBy } from '../../sim/check/collections.ts';
 import {
   failed,
   type History,
@@ -32,7 +31,7 @@ export const fencingTokens: Check = {
 
 /** Only compares operations of which one has ended before the other began. */
 export function judgeTokens(history: History): Verdict {
-  for (const [key, operations] of groupBy(history, (operation) => operation.key)) {
+  for (const [key, operations] of Map.groupBy(history, (operation) => operation.key)) {
     const { grants, writes } = withTokens(operations);
     const [granted, regranted] = outOfOrder(grants, (earlier, later) => later <= earlier) ?? [];
     if (granted && regranted) {

@@ -1,7 +1,6 @@
 import { integer } from '../../protocols/options.ts';
 import { traffic, workClients } from '../../protocols/traffic/main.ts';
 import { trafficWith } from '../../protocols/traffic/service.ts';
-import { groupBy } from '../../sim/check/collections.ts';
 import { failed, inconclusive, passed, shownByOperations } from '../../sim/check/index.ts';
 import type { Check } from '../../sim/engine/index.ts';
 import { defineWorkload } from '../../sim/engine/scenario/catalogue/workload.ts';
@@ -50,7 +49,7 @@ export const limitKept: Check = {
   judge({ history }, { rate, burst }) {
     const intervalUs = 1_000_000 / Number(rate);
     const succeeded = history.filter(({ type }) => type === 'ok');
-    const bySession = groupBy(succeeded, ({ session, process }) => session ?? process);
+    const bySession = Map.groupBy(succeeded, ({ session, process }) => session ?? process);
     if (bySession.size === 0) return inconclusive('no request succeeded');
     for (const made of bySession.values()) {
       made.sort((left, right) => (left.callUs ?? 0) - (right.callUs ?? 0));

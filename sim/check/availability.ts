@@ -3,7 +3,7 @@
  * succeeded, with and without faults. Computed from operations and the times of faults alone, so it applies to histories
  * of any system.
  */
-import { getOrCreate, groupBy, maxBy } from './collections.ts';
+import { getOrCreate, maxBy } from './collections.ts';
 import type { History, Operation } from './history.ts';
 import { formatCaller } from './wording.ts';
 
@@ -140,7 +140,7 @@ export class Measurement {
       .map((operation) => this.#attempt(operation, lastUs, withinUs))
       .filter((attempt) => attempt !== undefined)
       .sort((left, right) => left.fromUs - right.fromUs || left.toUs - right.toUs);
-    this.#byClient = groupBy(this.#attempts, ({ operation }) => formatCaller(operation));
+    this.#byClient = Map.groupBy(this.#attempts, ({ operation }) => formatCaller(operation));
     for (const [client, attempts] of this.#byClient)
       for (const life of livesOf(attempts, this.#stopsUs(client))) weigh(life);
   }
@@ -243,7 +243,7 @@ function livesOf(
   stopsUs: readonly number[],
 ): (readonly ClientAttempt[])[] {
   if (stopsUs.length === 0) return [attempts];
-  const lives = groupBy(attempts, ({ fromUs }) => stopsUs.filter((us) => us <= fromUs).length);
+  const lives = Map.groupBy(attempts, ({ fromUs }) => stopsUs.filter((us) => us <= fromUs).length);
   return [...lives.values()];
 }
 

@@ -5,7 +5,6 @@
  * are concurrent. Positions are event numbers of a run, or times in any unit.
  */
 import type { Answer } from './answers.ts';
-import { groupBy } from './collections.ts';
 
 /**
  * One client request and its outcome, as plain JSON data.
@@ -237,7 +236,7 @@ export type Overlap = readonly [overlapping: number, operations: number];
 export function overlap(history: History): Overlap {
   let overlapping = 0;
   let operations = 0;
-  for (const group of groupBy(history, (operation) => operation.key).values()) {
+  for (const group of Map.groupBy(history, (operation) => operation.key).values()) {
     const counting = group.filter((operation) => operation.type !== 'fail').sort((a, b) => a.call - b.call);
     operations += counting.length;
     let latestReturn = Number.NEGATIVE_INFINITY;

@@ -1,7 +1,6 @@
 /** Liveness: how long clients had to wait to be served once the faults were over. All times are in virtual microseconds. */
 
 import { answerOf } from './answers.ts';
-import { groupBy } from './collections.ts';
 import type { History, Operation } from './history.ts';
 import { failuresMin } from './invariants/serving.ts';
 import { counted, showUs } from './plain.ts';
@@ -65,11 +64,11 @@ export function streaksIn(
   terms: ProgressTerms,
 ): Streak[] {
   const inOrder = ended.toSorted((left, right) => left.return! - right.return!);
-  const kinds = [...groupBy(inOrder, ({ f }) => f).values()].filter((kind) =>
+  const kinds = [...Map.groupBy(inOrder, ({ f }) => f).values()].filter((kind) =>
     kind.some((operation) => isFailure(operation, 'kind')),
   );
   const split = (field: 'key' | 'client') =>
-    kinds.flatMap((kind) => [...groupBy(kind, (each) => each[field]).values()]);
+    kinds.flatMap((kind) => [...Map.groupBy(kind, (each) => each[field]).values()]);
   const groups = { all: [inOrder], kind: kinds, key: split('key'), client: split('client') };
   const streaks: Streak[] = [];
   const timeouts = ended.filter(isUnanswered).length;

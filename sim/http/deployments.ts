@@ -1,6 +1,5 @@
 /** Judges deployments by what the clients of a load balancer saw. Times are in virtual microseconds. */
 
-import { groupBy } from '../check/collections.ts';
 import {
   answerOf,
   failed,
@@ -54,7 +53,7 @@ export const meetsDeployment = ({ to }: Forwarded): boolean => to.stop !== undef
 export function judgeDeployments(forwarded: readonly Forwarded[], history: History): Verdict {
   if (!forwarded.some(meetsDeployment)) return passed;
   const requests = classified(forwarded, history);
-  const steady = groupBy(
+  const steady = Map.groupBy(
     requests.filter(({ phase }) => phase === 'steady'),
     ({ route }) => route,
   );
@@ -69,7 +68,7 @@ export function judgeDeployments(forwarded: readonly Forwarded[], history: Histo
   const lost = suspects.find(({ failure, phase }) => failure === 'lost' && phase === 'stopping');
   if (lost !== undefined) return violationOf(lost, suspects, requests);
   let verdict: Verdict = passed;
-  for (const group of groupBy(suspects, ({ phase }) => phase).values()) {
+  for (const group of Map.groupBy(suspects, ({ phase }) => phase).values()) {
     const [first] = group as [Request];
     const chance = chanceOf(group, requests, steady);
     if (chance < chanceMax.proof) return violationOf(first, suspects, requests);
@@ -133,7 +132,7 @@ function chanceOf(
     failures.some((failure) => failure.to === to && failure.phase === phase && failure.endUs <= endUs),
   );
   let chance = 1;
-  for (const [route, { length }] of groupBy(failures, ({ route }) => route)) {
+  for (const [route, { length }] of Map.groupBy(failures, ({ route }) => route)) {
     const count = affected.filter((request) => request.route === route).length;
     const all = count + (steady.get(route)?.length ?? 0);
     for (let drawn = 0; drawn < length; drawn += 1) chance *= (count - drawn) / (all - drawn);

@@ -2,8 +2,10 @@
  * There are two kinds of paths. Those of real files follow the rules of this computer. Those that a simulated program sees are POSIX paths
  * everywhere. A real path gets forward slashes before it is matched, stored or shown, and Windows accepts it in that form, too.
  */
-import path, { type PlatformPath } from 'node:path';
+import path from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
+
+type PlatformPath = typeof path.posix;
 
 /** The functions of `node:path` for one kind of path, and its file URLs. */
 export interface PathRules extends PlatformPath {

@@ -5,10 +5,11 @@
  */
 
 import { expect } from 'vitest';
-import type { Model } from '../engine/index.ts';
+import type { Model, Outcome } from '../engine/index.ts';
 import type { AssertOptions } from './check.ts';
 import { callingLocation } from './commands.ts';
 import { matchDeterministic, matchHolds, matchLinearizable } from './matchers.ts';
+import type { Sim } from './simulate/types.ts';
 
 expect.extend({
   toBeLinearizable(received: unknown, model: string | Model) {
@@ -22,7 +23,10 @@ expect.extend({
   },
 });
 
-interface SimulationMatchers {
+/** What `toHold` judges at once, without running anything. */
+type Judged = Outcome | Pick<Sim, 'machines'> | undefined;
+
+interface SimulationMatchers<Received> {
   /**
    * Asserts that a history is linearizable, meaning that a single copy handling one operation at a time could have produced it.
    * The history can be a list of operations, a list of events, or text in any format that `skerry check` reads.
@@ -36,7 +40,7 @@ interface SimulationMatchers {
    *
    * You can also use it on a scenario file or object. The matcher then runs the scenario, so you must await it.
    */
-  toHold(check?: string, options?: AssertOptions): void | Promise<void>;
+  toHold(check?: string, options?: AssertOptions): Received extends Judged ? void : Promise<void>;
   /**
    * Asserts that a scenario file or object is deterministic by running each seed twice. It uses three seeds by default. You must
    * await this matcher.
@@ -45,8 +49,7 @@ interface SimulationMatchers {
 }
 
 declare module 'vitest' {
-  // Without type parameters, because they differ between versions of vitest.
-  interface Matchers extends SimulationMatchers {}
+  interface Matchers<R, T> extends SimulationMatchers<T> {}
 }
 
 export type { HistoryInput } from './matchers.ts';

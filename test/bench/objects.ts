@@ -9,6 +9,7 @@ import { installWrappers } from '../../sim/sandbox/guards/guards.ts';
 import { currentTest } from '../../sim/testing/current-test.ts';
 import { prepare } from '../../sim/testing/simulate/simulate.ts';
 import { SimulatedTest } from '../../sim/testing/simulate/simulated-test.ts';
+import { checkProperty } from '../check-property.ts';
 import { type Copy, Store } from '../testing/simulate/store.ts';
 import { lateCopy } from '../testing/simulate/subjects.ts';
 
@@ -26,7 +27,7 @@ async function withSimulate(isFaulty: boolean): Promise<boolean> {
 }
 
 async function withScheduler(): Promise<boolean> {
-  const property = fc.asyncProperty(fc.scheduler(), fc.array(fc.nat(9)), async (scheduler, values) => {
+  const property = fc.property(fc.scheduler(), fc.array(fc.nat(9)), async (scheduler, values) => {
     const clock = install({ toFake: ['setTimeout'] });
     const handlers = new Map<string, (copy: Copy) => void>();
     const ids = ['a', 'b', 'c'];
@@ -50,7 +51,7 @@ async function withScheduler(): Promise<boolean> {
     }
     clock.uninstall();
   });
-  return !(await fc.check(property)).failed;
+  return !(await checkProperty(property)).failed;
 }
 
 async function processorMs(task: () => Promise<boolean>, passes: boolean): Promise<number> {

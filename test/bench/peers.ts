@@ -1,6 +1,6 @@
 /** The same work with other libraries, used in their idiomatic way. */
 import { createClock } from '@sinonjs/fake-timers';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { xorshift } from './baseline.ts';
 import { processorMs, type Subject } from './measure.ts';
 
@@ -46,7 +46,7 @@ function scheduler(pending: number): Subject {
     name: `fast-check scheduler, ${pending} pending`,
     unit: 'tasks',
     async round(ms) {
-      const scheduling = fc.sample(fc.scheduler(), { numRuns: 1, seed: 1 })[0]!;
+      const scheduling = (await fc.sample(fc.scheduler(), { numRuns: 1, seed: 1 }))[0]!;
       let count = 0;
       const task = async () => {
         count += 1;

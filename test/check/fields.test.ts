@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { fieldChecks } from '../../scenarios/general/fields.ts';
 import { converges, type FinalInvariant } from '../../sim/check/index.ts';
@@ -126,8 +126,8 @@ describe('against a comparison of all pairs of values', () => {
         earlier.host === later.host && earlier.life === later.life && after < before,
     ],
     ['agrees', (_, __, before, after) => after !== before],
-  ])('%s', (name, isWrong) => {
-    holds((all) => {
+  ])('%s', async (name, isWrong) => {
+    await holds((all) => {
       const pairs = all.flatMap((earlier) =>
         all.slice(earlier.at + 1).map((later) => [earlier, later] as const),
       );
@@ -143,8 +143,8 @@ describe('against a comparison of all pairs of values', () => {
     });
   });
 
-  test('converges', () => {
-    holds((all) => {
+  test('converges', async () => {
+    await holds((all) => {
       const [left, right] = ['n1', 'n2'].map((id) => all.findLast(({ host }) => host === id)?.map);
       const differ = Boolean(
         left && right && keys.some((key) => (left[key] ?? null) !== (right[key] ?? null)),

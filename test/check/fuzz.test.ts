@@ -1,5 +1,5 @@
 /** Damaged and random histories: every text is either refused with a line, or judged. Long runs try many more. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { checkers, HistoryError, type Operation, operationLine, readHistory } from '../../sim/check/index.ts';
 import { mutated } from './formats/pieces.ts';
@@ -50,9 +50,9 @@ const damaged = histories.chain(({ name, text }) =>
   fc.oneof(fc.constant(text), mutated(text)).map((changed) => ({ name, text: changed })),
 );
 
-test('every history is refused with a line, or judged', { timeout: isLong ? 600_000 : 60_000 }, () => {
+test('every history is refused with a line, or judged', { timeout: isLong ? 600_000 : 60_000 }, async () => {
   let judged = 0;
-  fc.assert(
+  await fc.assert(
     fc.property(damaged, fc.constantFrom(...checkers.keys()), ({ name, text }, other) => {
       const { operations, findings } = readHistory(text);
       for (const { line } of findings) expect(line).toBeGreaterThan(0);

@@ -83,7 +83,7 @@ export function livesContract(makeLab: () => Lab): void {
       const boot = boots;
       host.clock.after(150, () => void fired.push(boot));
       // Both boots number their calls from the start, so a late reply to the first must not be taken for the second's.
-      host.call('n2', 'echo late', boot, { timeoutMs }).then((answer) => answers.push([boot, answer]));
+      void host.call('n2', 'echo late', boot, { timeoutMs }).then((answer) => answers.push([boot, answer]));
     };
     const n2 = (host: LooseHost) => {
       host.on('echo late', async (request) => {

@@ -227,7 +227,7 @@ async function startWorker(
     write: false,
     platform: 'node',
     format: 'cjs',
-    target: 'node20',
+    target: 'node26',
   });
   const pausedUntilMs = new Float64Array(new SharedArrayBuffer(Float64Array.BYTES_PER_ELEMENT));
   const workerData = { options, nowMs, pausedUntilMs };

@@ -66,7 +66,7 @@ const illegal: readonly (readonly [what: string, value: unknown, path: RegExp])[
 
 export function valuesContract(makeLab: () => Lab): void {
   test('every message survives a round trip', async () => {
-    const samples = fc.sample(messages, { numRuns: 400, seed: 20_261_120 });
+    const samples = await fc.sample(messages, { numRuns: 400, seed: 20_261_120 });
     await makeLab().play({ n1: echo }, async (host) => {
       const there = await Promise.all(
         samples.map((sample) => host.call('n1', 'echo', sample, { timeoutMs })),

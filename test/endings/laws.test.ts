@@ -1,5 +1,5 @@
 /** The laws of verdicts, first for the code that decides, and then for whole runs. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { isWarning } from '../../sim/check/verdict.ts';
 import {
@@ -98,7 +98,7 @@ const fewRuns = { numRuns: 40 };
 
 /** Adds one of these checks to a whole run. */
 const adding = (...added: unknown[]) =>
-  fc.asyncProperty(
+  fc.property(
     anyAilment,
     anyFile,
     anySeed,
@@ -112,8 +112,8 @@ const adding = (...added: unknown[]) =>
   );
 
 describe('adding a check never improves a verdict', () => {
-  test('among the results of checks', () => {
-    fc.assert(
+  test('among the results of checks', async () => {
+    await fc.assert(
       fc.property(anyChecks, fc.array(anyEntry), anyPolicy, (checks, added, policy) => {
         expect(badnessOfChecks([...checks, added], policy)).toBeGreaterThanOrEqual(
           badnessOfChecks(checks, policy),
@@ -123,8 +123,8 @@ describe('adding a check never improves a verdict', () => {
     );
   });
 
-  test('in a stage, where each check has its own deadline, however long the others wait and however early it may end', () => {
-    fc.assert(
+  test('in a stage, where each check has its own deadline, however long the others wait and however early it may end', async () => {
+    await fc.assert(
       fc.property(
         fc.array(anyWait),
         fc.integer({ min: 1, max: 50 }),
@@ -147,9 +147,9 @@ describe('adding a check never improves a verdict', () => {
 });
 
 describe('adding a warning never improves a verdict', () => {
-  test('among the results of checks, even if the check that warns has given up or failed before', () => {
+  test('among the results of checks, even if the check that warns has given up or failed before', async () => {
     const decided = fc.constantFrom<ResultEntry>(entries.held, entries.gaveUp, entries.error);
-    fc.assert(
+    await fc.assert(
       fc.property(anyChecks, decided, anyPolicy, (checks, first, policy) => {
         const before = badnessOfChecks([[first], ...checks], policy);
         expect(badnessOfChecks([[first, entries.warning], ...checks], policy)).toBeGreaterThanOrEqual(before);
@@ -166,7 +166,7 @@ describe('tightening a bound never improves a verdict', () => {
     .array(fc.constantFrom(0.1, 0.5, 1, 2, 3, 6), { minLength: 2, maxLength: 2 })
     .map((both) => both.sort());
 
-  test('in a history, whose pass never reports a longer recovery than its bound', () => {
+  test('in a history, whose pass never reports a longer recovery than its bound', async () => {
     const anyOperation = fc
       .tuple(
         fc.constantFrom('get', 'put'),
@@ -175,7 +175,7 @@ describe('tightening a bound never improves a verdict', () => {
         fc.constantFrom(0.01, 0.01, 0.09),
       )
       .map(([f, ending, at, length]) => operation(f, ending, 9 + at / 10, 9 + at / 10 + length));
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(anyOperation, { size: 'medium' }), anyBounds, (history, bounds) => {
         const [tight, loose] = bounds.map((within) => judgeProgress(history, within));
         const order = ['passed', 'inconclusive', 'failed'];
@@ -188,30 +188,24 @@ describe('tightening a bound never improves a verdict', () => {
 
   test('in a run', () =>
     fc.assert(
-      fc.asyncProperty(
-        anyAilment,
-        anyFile,
-        anySeed,
-        anyBounds,
-        async (ailment, file, seed, [tight, loose]) => {
-          const badnessWith = async (seconds?: number) =>
-            badnessOf(
-              await runOf(
-                ailmentOf(ailment),
-                { ...file, checks: ['linearizable', { progress: { within: `${seconds}s` } }] },
-                seed,
-              ),
-            );
-          expect(await badnessWith(tight)).toBeGreaterThanOrEqual(await badnessWith(loose));
-        },
-      ),
+      fc.property(anyAilment, anyFile, anySeed, anyBounds, async (ailment, file, seed, [tight, loose]) => {
+        const badnessWith = async (seconds?: number) =>
+          badnessOf(
+            await runOf(
+              ailmentOf(ailment),
+              { ...file, checks: ['linearizable', { progress: { within: `${seconds}s` } }] },
+              seed,
+            ),
+          );
+        expect(await badnessWith(tight)).toBeGreaterThanOrEqual(await badnessWith(loose));
+      }),
       fewRuns,
     ));
 });
 
 test('ending a run early never hides a missed bound', () =>
   fc.assert(
-    fc.asyncProperty(anyAilment, anyFile, anySeed, async (ailment, { readBack }, seed) => {
+    fc.property(anyAilment, anyFile, anySeed, async (ailment, { readBack }, seed) => {
       const file = { faults: [crash], readBack, recovery: '10s', checks: [{ progress: { within: '1s' } }] };
       const whole = await runOf(ailmentOf(ailment), file, seed);
       expect(badnessOf(await shortRunOf(ailmentOf(ailment), file, seed))).toBeGreaterThanOrEqual(

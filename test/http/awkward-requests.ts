@@ -1,6 +1,6 @@
 /** Generates requests whose bytes are easy to get wrong when they are recorded and sent again. */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 export const encode = (text: string) => new TextEncoder().encode(text);
 

@@ -1,6 +1,6 @@
 /** Workloads that are functions: the server gets what they send, and serial runs send it again with their own ids. */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { type Outgoing, parsed, type Received } from '../../sim/http/messages.ts';
 import { fill } from '../../sim/http/requests/fill.ts';
@@ -50,7 +50,7 @@ describe('the template of a request', () => {
   test('gives the same bytes if the responses are the same', async () => {
     const output = { id: '7', token: 'token-4711' };
     const repeat = await afterResponse(output, ({ id }) => id);
-    fc.assert(
+    await fc.assert(
       fc.property(requests, ({ path, headers, body }) => {
         const sent = {
           url: `http://api${path.replace(/\?$/, '')}`,

@@ -1,5 +1,5 @@
 /** The one syntax of templates. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { escapeTemplate, fillJson, fillText, templateProblem, variablesIn } from '../../sim/http/template.ts';
 
@@ -25,8 +25,8 @@ test('a placeholder with an invalid path is a problem, unless it is escaped', ()
   expect(templateProblem(String.raw`\{a[i]} {a[0]}`)).toBeUndefined();
 });
 
-test('any text can be escaped', () => {
-  fc.assert(
+test('any text can be escaped', async () => {
+  await fc.assert(
     fc.property(
       fc.string({ unit: fc.constantFrom('{', '}', '{a}', '{{', '}}', '\\', 'a', ' ', '.') }),
       (text) => {

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { elementsOf, judgeTotals, type Ledger } from '../../scenarios/general/promises-kept.ts';
 import type { Operation } from '../../sim/check/index.ts';
@@ -46,7 +46,7 @@ test('without a read, nothing is known', () => {
   expect(judgeTotals([add(7, 'ok', 0, 1)], set).verdict).toBe('inconclusive');
 });
 
-test('with steps of one, it accepts exactly the totals that some choice of the uncertain operations gives', () => {
+test('with steps of one, it accepts exactly the totals that some choice of the uncertain operations gives', async () => {
   const anyAdd = fc
     .tuple(
       fc.constantFrom(1, -1),
@@ -63,7 +63,7 @@ test('with steps of one, it accepts exactly the totals that some choice of the u
       },
       [0],
     );
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(anyAdd, { maxLength: 6 }), fc.integer({ min: -4, max: 4 }), (adds, total) => {
       const { verdict } = judgeTotals([...adds, read(total)], counter);
       expect(verdict).toBe(possible(adds).includes(total) ? 'passed' : 'failed');

@@ -6,6 +6,7 @@ import { readScenario } from '../../sim/engine/index.ts';
 import { readFailure } from '../../sim/sweep/findings/failure-file.ts';
 import { type AssertOptions, assertHolds, type SimulationError } from '../../sim/testing/check.ts';
 import { type FaultLine, faultSchedule, topology, workload } from '../../sim/testing/fast-check.ts';
+import { checkProperty } from '../check-property.ts';
 import { check } from '../results.ts';
 import { forgetfulPair } from './forgetful.ts';
 import { saveFailuresElsewhere } from './saved-elsewhere.ts';
@@ -23,13 +24,13 @@ const targetsOf = ({ kill }: FaultLine): readonly string[] =>
   typeof kill === 'object' && 'targets' in kill ? [...kill.targets] : [];
 
 describe('arbitraries produce valid scenarios', () => {
-  test('schedules of all kinds of faults', () => {
+  test('schedules of all kinds of faults', async () => {
     const kinds = [
       ...(['partition', 'kill', 'restart', 'pause', 'slow', 'packet'] as const),
       ...(['hold', 'bandwidth', 'clock', 'disk', 'byzantine'] as const),
     ];
     const seen = new Set<string>();
-    fc.assert(
+    await fc.assert(
       fc.property(faultSchedule({ nodes: 3, clients: 2, kinds, maxFaults: 8 }), (faults) => {
         for (const fault of faults) for (const kind of kinds) if (kind in fault) seen.add(kind);
         expect(problemsOf({ ...base, nodes: 3, workload: { clients: 2 }, faults })).toEqual([]);
@@ -41,9 +42,9 @@ describe('arbitraries produce valid scenarios', () => {
     expect([...seen].sort()).toEqual([...kinds].sort());
   });
 
-  test.each(['n1', 'n2', 'n3'])('a schedule that fails because of %s shrinks to that host', (host) => {
+  test.each(['n1', 'n2', 'n3'])('a schedule that fails because of %s shrinks to that host', async (host) => {
     for (const seed of [1, 2, 3, 4, 5]) {
-      const { counterexample } = fc.check(
+      const { counterexample } = await checkProperty(
         fc.property(faultSchedule({ kinds: ['kill'] }), (faults) =>
           faults.every((fault) => !targetsOf(fault).includes(host)),
         ),
@@ -53,8 +54,8 @@ describe('arbitraries produce valid scenarios', () => {
     }
   });
 
-  test('topologies', () => {
-    fc.assert(
+  test('topologies', async () => {
+    await fc.assert(
       fc.property(topology({ nodes: { min: 1, max: 7 }, clients: 2 }), (drawn) => {
         expect(problemsOf({ ...base, ...drawn, workload: { clients: 2 } })).toEqual([]);
       }),
@@ -68,8 +69,8 @@ describe('arbitraries produce valid scenarios', () => {
     ['ids', 'ids/snowflake'],
     ['stamps', 'clocks/lamport'],
     ['membership', 'membership/swim'],
-  ])('scripts for the workload %s', (name, protocol) => {
-    fc.assert(
+  ])('scripts for the workload %s', async (name, protocol) => {
+    await fc.assert(
       fc.property(workload(name, { clients: 2, keys: 2 }), (drawn) => {
         expect(problemsOf({ ...base, protocol, workload: drawn })).toEqual([]);
       }),
@@ -77,8 +78,8 @@ describe('arbitraries produce valid scenarios', () => {
     );
   });
 
-  test('every write of a script has a unique value', () => {
-    fc.assert(
+  test('every write of a script has a unique value', async () => {
+    await fc.assert(
       fc.property(workload('kv', { maxOperations: 30 }), ({ script }) => {
         const values = script.filter(({ f }) => f === 'put').map(({ value }) => value);
         expect(new Set(values).size).toBe(values.length);
@@ -88,34 +89,37 @@ describe('arbitraries produce valid scenarios', () => {
 });
 
 describe('shrinking removes faults', () => {
-  const smallest = <T>(arbitrary: fc.Arbitrary<T>, fails: (value: T) => boolean): T => {
-    const { counterexample } = fc.check(
+  const smallest = async <T>(arbitrary: fc.Arbitrary<T>, fails: (value: T) => boolean): Promise<T> => {
+    const { counterexample } = await checkProperty(
       fc.property(arbitrary, (value) => !fails(value)),
       { numRuns: 2_000, seed: 7 },
     );
     return counterexample![0];
   };
 
-  test('a schedule shrinks to one early, short fault on one host', () => {
+  test('a schedule shrinks to one early, short fault on one host', async () => {
     const drawn = faultSchedule({ nodes: 3, maxFaults: 6 });
-    expect(smallest(drawn, (faults) => faults.length > 0)).toEqual([
+    expect(await smallest(drawn, (faults) => faults.length > 0)).toEqual([
       { at: '0ms', for: '10ms', partition: { isolate: [expect.stringMatching(/^n[123]$/)] } },
     ]);
-    expect(smallest(drawn, (faults) => faults.some(({ kill }) => kill !== undefined))).toEqual([
+    expect(await smallest(drawn, (faults) => faults.some(({ kill }) => kill !== undefined))).toEqual([
       { at: '0ms', kill: { targets: [expect.any(String)], storage: 'keep' }, restartAfter: '10ms' },
     ]);
     const long = (faults: readonly { at?: string }[]) =>
       faults.some(({ at }) => Number.parseInt(at!, 10) >= 2_000);
-    expect(smallest(drawn, long)).toMatchObject([{ at: '2000ms' }]);
+    expect(await smallest(drawn, long)).toMatchObject([{ at: '2000ms' }]);
   });
 
-  test('a topology shrinks to few nodes that are close to each other, without packet loss', () => {
-    expect(smallest(topology(), () => true)).toEqual({ nodes: 3, network: { latency: '1ms' } });
-    expect(smallest(topology(), ({ nodes }) => nodes > 3)).toEqual({ nodes: 4, network: { latency: '1ms' } });
+  test('a topology shrinks to few nodes that are close to each other, without packet loss', async () => {
+    expect(await smallest(topology(), () => true)).toEqual({ nodes: 3, network: { latency: '1ms' } });
+    expect(await smallest(topology(), ({ nodes }) => nodes > 3)).toEqual({
+      nodes: 4,
+      network: { latency: '1ms' },
+    });
   });
 
-  test('a script shrinks to the operations that the failure needs', () => {
-    const wanted = smallest(workload('kv'), ({ script }) => script.some(({ f }) => f === 'put'));
+  test('a script shrinks to the operations that the failure needs', async () => {
+    const wanted = await smallest(workload('kv'), ({ script }) => script.some(({ f }) => f === 'put'));
     expect(wanted.script).toEqual([{ client: 'c1', at: '0ms', f: 'put', key: 'k1', value: 1 }]);
   });
 });

@@ -7,7 +7,6 @@ import {
   type Candidate,
   deadlockIn,
   eventStep,
-  groupBy,
   isAboutFault,
   type Operation,
   operationStep,
@@ -60,7 +59,7 @@ export function raceSteps(
   }
   // Collapse many similar requests, such as a burst or the repetitions that use up a limit, and show only the last.
   const beginUs = Math.min(...suspects.map(({ callUs = 0 }) => callUs));
-  const groups = groupBy(
+  const groups = Map.groupBy(
     all.filter((operation) => !isSuspect(operation)),
     ({ f, answer, returnUs }) => `${f} ${answer?.label} ${returnUs! < beginUs}`,
   );

@@ -6,7 +6,6 @@
 import {
   answerOf,
   distinctBy,
-  groupBy,
   type History,
   isThrottled,
   type Operation,
@@ -66,7 +65,7 @@ export function oddAnswersIn(history: History, known: ReadonlySet<string> = new 
     operation,
     traits: shapeOf(operation).filter((trait) => !usual.has(trait)),
   }));
-  const counts = groupBy(
+  const counts = Map.groupBy(
     all.flatMap(({ traits }) => traits),
     String,
   );

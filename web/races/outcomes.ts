@@ -4,7 +4,6 @@ import {
   amended,
   distinctBy,
   Fingerprint,
-  groupBy,
   guessRoute,
   heldIn,
   type Interruption,
@@ -99,7 +98,7 @@ export function totalOf(seed: string, worlds: readonly Outcome[], earlier: reado
 export function totalTally(all: readonly Partial<CoverageShare>[]): CoverageShare {
   const valuesFor = <Key extends keyof CoverageShare>(key: Key) =>
     all.flatMap((each) => (key in each ? [each[key] as CoverageShare[Key]] : []));
-  const injected = groupBy(
+  const injected = Map.groupBy(
     valuesFor('injected').flatMap(Object.entries<readonly Interruption[]>),
     ([f]) => f,
   );

@@ -1,6 +1,5 @@
 /** Tables of end states for the terminal. */
 
-import { groupBy } from '../../plugin-api/engine.ts';
 import { briefList, indented, type Result, type Style, wrapped } from '../../plugin-api/reports.ts';
 import type { EndStateGrid, EndStateRow } from './end-states.ts';
 import { endStateSummaries, standingSigns } from './end-states.ts';
@@ -25,7 +24,7 @@ export const endStateParagraphs = (result: Result, style: Style): string[] =>
 const cellTexts = (
   cells: readonly { readonly name: string; readonly lines: readonly string[] }[],
 ): string[] =>
-  [...groupBy(cells, ({ lines }) => lines.join('; '))].map(
+  [...Map.groupBy(cells, ({ lines }) => lines.join('; '))].map(
     ([text, alike]) =>
       `${briefList(
         alike.map(({ name }) => name),

@@ -1,6 +1,6 @@
 /** Tables of end states, as the terminal and the page both show them. */
 
-import { distinctBy, groupBy } from '../../plugin-api/engine.ts';
+import { distinctBy } from '../../plugin-api/engine.ts';
 import { briefList, counted, duration, type ReportedFinding, type Result } from '../../plugin-api/reports.ts';
 import type { EndState, EndStateTable, EndVerdict, ShownEffect } from '../end-states.ts';
 import {
@@ -85,7 +85,7 @@ export function endStateSummaries({ sweep: { outcomes }, findings, scenario }: R
   };
   const lacksModel = scenario.workload.model === undefined;
   return [
-    ...groupBy(tables, ({ request, variant, states }) =>
+    ...Map.groupBy(tables, ({ request, variant, states }) =>
       JSON.stringify([request, variant, states[0]!.verdict, contentOf(states[0]!)]),
     ).values(),
   ].map((alike) => {
@@ -187,7 +187,7 @@ export function gridOf(linked: readonly EndState[]): EndStateGrid {
     ...state,
     effects: state.effects.map((effect) => withShortLists(effect, allEffects)),
   }));
-  const byPlace = groupBy(
+  const byPlace = Map.groupBy(
     states.flatMap(({ effects }) => effects),
     ({ place }) => place,
   );

@@ -1,6 +1,6 @@
 /** Summarises what would flood a table of end states: a stream, a table of events, or a list inside JSON. */
 
-import { groupBy, maxBy } from '../../plugin-api/engine.ts';
+import { maxBy } from '../../plugin-api/engine.ts';
 import { hiddenValue, type ShownEffect } from '../end-states.ts';
 
 type Fields = ShownEffect['fields'];
@@ -27,7 +27,7 @@ function labellerOf(all: readonly Fields[]): (item: Fields) => string {
 /** Like `labellerOf`, but adds the fields in which items with the same label differ between histories: `refund with amount 10`. */
 function describerOf(histories: readonly (readonly Fields[])[]): (item: Fields) => string {
   const labelOf = labellerOf(histories.flat());
-  const byLabel = histories.map((items) => groupBy(items, labelOf));
+  const byLabel = histories.map((items) => Map.groupBy(items, labelOf));
   return (item) => {
     const label = labelOf(item);
     const peers = byLabel.map((groups) => groups.get(label)).filter((items) => items !== undefined);
@@ -53,10 +53,10 @@ function summaryOf(
 ): string {
   const describe = describerOf(histories);
   const partsOf = (some: readonly Fields[]) =>
-    [...groupBy(some.map(describe).filter(Boolean), String)].map(([label, { length }]) =>
+    [...Map.groupBy(some.map(describe).filter(Boolean), String)].map(([label, { length }]) =>
       length > 1 ? `${length} × ${label}` : label,
     );
-  const [parts, everywhere] = [partsOf(items), groupBy(histories.flatMap(partsOf), String)];
+  const [parts, everywhere] = [partsOf(items), Map.groupBy(histories.flatMap(partsOf), String)];
   const kept = parts
     .toSorted((left, right) => everywhere.get(right)!.length - everywhere.get(left)!.length)
     .slice(-labelsMax);
@@ -93,8 +93,8 @@ function listsIn(effect: ShownEffect) {
     const [, list, index, inner = ''] = /^(.+?)\.(\d+)(?:\.(.*))?$/.exec(name) ?? [];
     return { name, value, list, index, inner };
   });
-  return [...groupBy(parts, ({ list, name }) => list ?? name)].map(([list, all]) => {
-    const items = [...groupBy(all, ({ index }) => index).values()].map((item) =>
+  return [...Map.groupBy(parts, ({ list, name }) => list ?? name)].map(([list, all]) => {
+    const items = [...Map.groupBy(all, ({ index }) => index).values()].map((item) =>
       Object.fromEntries(item.map(({ inner, value }) => [inner, value])),
     );
     return { list, all, items };

@@ -1,6 +1,6 @@
 /** Why a sweep of a web service is inconclusive, and what to do about it. */
 
-import { groupBy, type SweepReason } from '../../plugin-api/engine.ts';
+import type { SweepReason } from '../../plugin-api/engine.ts';
 import {
   abridged,
   counted,
@@ -33,7 +33,7 @@ export function webReasonText(reason: WebReason): string {
     case 'web/undecided-suspect':
       return `the search suspects "${reason.name}", but could not check that from a fresh start: ${reason.reasons.map((each) => reasonText(each)).join('; ')}`;
     case 'web/hidden-by-finding':
-      return [...groupBy(reason.hidden, ({ by }) => by)]
+      return [...Map.groupBy(reason.hidden, ({ by }) => by)]
         .map(
           ([by, all]) =>
             `the accepted finding "${by}" kept experiments with ${abridged(all.map(({ of }) => of))} from being tried`,

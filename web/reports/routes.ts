@@ -1,6 +1,6 @@
 /** What a sweep has done about the routes of a service. */
 
-import { groupBy, type Interruption, type Sweep } from '../../plugin-api/engine.ts';
+import type { Interruption, Sweep } from '../../plugin-api/engine.ts';
 import { abridged, counted, type Result } from '../../plugin-api/reports.ts';
 import type { EndStateTable } from '../end-states.ts';
 import { raceCoveragesOf, resultsOf } from '../races/results.ts';
@@ -126,7 +126,7 @@ function followedTexts(tables: readonly EndStateTable[]): string[] {
     remaining
       ? remaining.stage !== 'once' || remaining.faults === 0
       : !isCutShort || runs.twice + runs.paired > 0;
-  const searches = groupBy(tables, ({ request, variant }) => `${request} ${variant}`);
+  const searches = Map.groupBy(tables, ({ request, variant }) => `${request} ${variant}`);
   const isFinished = [...searches.values()].every((alike) => alike.some(hasTriedSingleFaults));
   return [`followed until at rest, with ${isFinished ? 'each step' : 'some steps'} broken`];
 }

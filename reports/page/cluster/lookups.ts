@@ -1,5 +1,5 @@
 /** The hits and misses of caches. They follow from what clients read, and from the entries that caches report to their contract. */
-import { countWhile, getOrCreate, groupBy } from '../../../sim/check/collections.ts';
+import { countWhile, getOrCreate } from '../../../sim/check/collections.ts';
 import { same } from '../../../sim/check/plain.ts';
 import type { Operation, TraceEvent } from '../../../sim/engine/index.ts';
 import type { Flight } from './flights.ts';
@@ -22,7 +22,7 @@ export class Lookups {
     const caches = entriesOfCaches(trace);
     if (caches.size === 0) return;
     const arrivals = flights.filter(({ to, loss }) => caches.has(to) && loss === undefined);
-    const bySender = groupBy(arrivals, ({ from }) => from);
+    const bySender = Map.groupBy(arrivals, ({ from }) => from);
     const lookups = history.flatMap((read) => {
       const request = read.f === 'get' && firstDuring(read, bySender.get(read.client ?? '') ?? []);
       if (!request) return [];

@@ -2,7 +2,6 @@
  * Which servers talk to which, and so stand in front of which. The machines of one role have names that differ only in their numbers, and
  * count as alike: what one of them does, the others could do, too.
  */
-import { groupBy } from '../../../sim/check/collections.ts';
 import { splitNumber } from '../../../sim/engine/scenario/hosts.ts';
 import type { Duty } from './duties.ts';
 import type { Flight } from './flights.ts';
@@ -55,7 +54,7 @@ export class ClusterTopology {
       [...this.#roles.values()],
       [...ties.values()].filter(([left, right]) => left !== right),
     );
-    const byDepth = groupBy(servers, (host) => depths.get(this.#roleOf(host))!);
+    const byDepth = Map.groupBy(servers, (host) => depths.get(this.#roleOf(host))!);
     this.apart = byDepth.get(apart) ?? [];
     byDepth.delete(apart);
     this.tiers = [...byDepth].sort(([left], [right]) => left - right).map(([, hosts]) => hosts);

@@ -1,7 +1,6 @@
 /**
  * Eventual convergence (Vogels, *Eventually Consistent*, CACM 2009): after the last write, all reads come to agree.
  */
-import { groupBy } from '../collections.ts';
 import { assertWellFormed, type History, type Operation } from '../history.ts';
 import { assertUnderstood, kv } from '../models/index.ts';
 import { canonical, counted, show, showUs } from '../plain.ts';
@@ -32,7 +31,7 @@ export function convergence(history: History, { settleUs, initial = null }: Conv
   assertUnderstood(kv, history);
   const violations: Violation[] = [];
   let judged = 0;
-  const parts = groupBy(history, (operation) => operation.key);
+  const parts = Map.groupBy(history, (operation) => operation.key);
   for (const part of parts.values()) {
     const last = lastWriteIn(part);
     if (last === 'pending') continue;

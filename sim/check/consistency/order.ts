@@ -1,6 +1,5 @@
 /** Which write or read must come before which, with the reason for each edge, and short cycles as contradictions. */
 
-import { groupBy } from '../collections.ts';
 import type { OrderReason } from '../evidence.ts';
 import { componentsAmong } from '../transactions/components.ts';
 
@@ -55,12 +54,12 @@ export class Precedence {
   #components(some: readonly Edge[]): Edge[][] {
     const { of } = componentsAmong(this.#nodes, some);
     const inside = some.filter(({ from, to }) => of[from] !== -1 && of[from] === of[to]);
-    return [...groupBy(inside, ({ from }) => of[from]).values()];
+    return [...Map.groupBy(inside, ({ from }) => of[from]).values()];
   }
 
   /** A shortest cycle through one of the first nodes of a component, by breadth-first search. */
   #shortest(component: readonly Edge[]): Edge[] {
-    const outgoing = groupBy(component, ({ from }) => from);
+    const outgoing = Map.groupBy(component, ({ from }) => from);
     const roots = [...outgoing.keys()].sort((a, b) => a - b);
     let best: Edge[] | undefined;
     for (const root of roots.slice(0, rootsMax)) {

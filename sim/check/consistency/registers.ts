@@ -5,7 +5,7 @@
  * A successful cas is a read followed by a write. A refused cas says nothing here. A write whose outcome was unknown
  * counts if its value was read: then it took effect.
  */
-import { addTo, groupBy } from '../collections.ts';
+import { addTo } from '../collections.ts';
 import { assertWellFormed, type History, HistoryError, type Operation } from '../history.ts';
 import { assertUnderstood, kv } from '../models/index.ts';
 import { canonical, same, show } from '../plain.ts';
@@ -174,7 +174,7 @@ function sessionName({ process, client, session }: Operation, sessionOf: Session
 }
 
 function sessionsIn(history: History, sessionOf: SessionOf): Operation[][] {
-  const sessions = groupBy(history, (operation) => sessionName(operation, sessionOf));
+  const sessions = Map.groupBy(history, (operation) => sessionName(operation, sessionOf));
   for (const operations of sessions.values()) {
     operations.sort((left, right) => left.call - right.call);
     let last: Operation | undefined;

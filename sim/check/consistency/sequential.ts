@@ -9,7 +9,6 @@
  */
 
 import type { CheckerLimits } from '../checker.ts';
-import { groupBy } from '../collections.ts';
 import { assertWellFormed, type History, type Operation } from '../history.ts';
 import { smallest } from '../linearizable/engines/smallest.ts';
 import { linearizable } from '../linearizable/linearizable.ts';
@@ -81,7 +80,7 @@ function violationBy(history: History, initial: unknown, isOver: () => boolean):
   });
   const core = closed(few, history);
   const byCall = core.toSorted((first, right) => first.call - right.call);
-  const byProcess = groupBy(byCall, ({ process }) => process);
+  const byProcess = Map.groupBy(byCall, ({ process }) => process);
   const listed = core.slice(0, namedMax).map(namedWithKey).join(', ');
   const more = core.length > namedMax ? ` and ${core.length - namedMax} others` : '';
   return {

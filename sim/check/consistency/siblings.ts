@@ -2,7 +2,6 @@
  * Stores that keep concurrent versions as siblings (DeCandia et al., *Dynamo*, SOSP 2007, §4.4): no write is lost
  * silently, and overwritten values stay overwritten.
  */
-import { groupBy } from '../collections.ts';
 import type { ReadRule } from '../evidence.ts';
 import { endOf, type History, type Operation } from '../history.ts';
 import { canonical, show } from '../plain.ts';
@@ -44,7 +43,7 @@ interface Write {
 export function siblingsKept(history: History): Verdict {
   const violations: Violation[] = [];
   let hasGets = false;
-  for (const part of groupBy(history, (operation) => operation.key).values()) {
+  for (const part of Map.groupBy(history, (operation) => operation.key).values()) {
     const writes = writesIn(part);
     for (const get of part) {
       if (get.f !== 'get' || get.type !== 'ok') continue;

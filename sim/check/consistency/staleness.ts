@@ -2,7 +2,7 @@
  * Bounded staleness: how far behind a read may be, in versions and in time (Bailis et al., *Probabilistically Bounded
  * Staleness for Practical Partial Quorums*, VLDB 2012, §3: ⟨k, t⟩-staleness).
  */
-import { addTo, countWhile, groupBy } from '../collections.ts';
+import { addTo, countWhile } from '../collections.ts';
 import { assertWellFormed, endOf, type History, type Operation } from '../history.ts';
 import { assertUnderstood, kv } from '../models/index.ts';
 import { canonical, counted, show, showUs } from '../plain.ts';
@@ -38,7 +38,7 @@ export function boundedStaleness(history: History, options: StalenessOptions): V
   assertUnderstood(kv, history);
   const violations: Violation[] = [];
   let reads = 0;
-  for (const part of groupBy(history, (operation) => operation.key).values()) {
+  for (const part of Map.groupBy(history, (operation) => operation.key).values()) {
     reads += judgeKey(part, options, violations);
   }
   if (violations.length > 0) return failed(...violations.slice(0, violationsMax));
@@ -51,7 +51,7 @@ export function boundedStaleness(history: History, options: StalenessOptions): V
 
 /** Whether some read has come so long after its key was overwritten that it could have exceeded the bound. A miss counts as a read. */
 export function testsBound(history: History, { versions, withinUs }: StalenessOptions): boolean {
-  return [...groupBy(history, ({ key }) => key).values()].some((part) => {
+  return [...Map.groupBy(history, ({ key }) => key).values()].some((part) => {
     const stored = storedIn(part);
     // In a key that is written no more often, only the initial value can be too old.
     const write = stored[versions] ?? stored[versions - 1];

@@ -5,7 +5,6 @@
  * A process is sequential. After an operation of unknown outcome it continues as another process, as in Jepsen. If
  * the file lets it keep its number, it gets a new one here, and the old one becomes its name.
  */
-import { groupBy } from '../collections.ts';
 import type { Operation } from '../history.ts';
 import { HistoryProblems } from './findings.ts';
 
@@ -324,7 +323,7 @@ export class HistoryRecording {
    */
   #separateProcesses(): void {
     const numbered = this.#operations.map((operation, at) => ({ at, operation }));
-    for (const operations of groupBy(numbered, ({ operation }) => operation.process).values()) {
+    for (const operations of Map.groupBy(numbered, ({ operation }) => operation.process).values()) {
       operations.sort((left, right) => left.operation.call - right.operation.call || left.at - right.at);
       let last: { at: number; operation: Draft } | undefined;
       let successor: number | undefined;

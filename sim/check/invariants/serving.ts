@@ -1,6 +1,5 @@
 /** Liveness of a service: whether it keeps failing or refusing requests although the faults are over. */
 import { type AnswerKind, answerOf } from '../answers.ts';
-import { groupBy } from '../collections.ts';
 import type { History, Operation } from '../history.ts';
 import { counted, showUs } from '../plain.ts';
 import { failed, inconclusive, passed, shownByOperations, type Verdict } from '../verdict.ts';
@@ -37,8 +36,8 @@ export function serving(history: History, times: ServingTimes): Verdict {
   const ended = history.filter(({ returnUs }) => typeof returnUs === 'number');
   const isDue = ({ callUs }: Operation) => callUs! >= times.dueUs;
   let verdict: Verdict = passed;
-  for (const kind of groupBy(ended, ({ f }) => f).values()) {
-    const byKey = [...groupBy(kind, ({ key }) => key).values()];
+  for (const kind of Map.groupBy(ended, ({ f }) => f).values()) {
+    const byKey = [...Map.groupBy(kind, ({ key }) => key).values()];
     for (const group of byKey.length === 1 ? [kind] : [kind, ...byKey]) {
       const due = group.filter(isDue);
       const failures = lastingFailures(due, group, kind, times);

@@ -1,6 +1,5 @@
 /** A server that has stopped answering. Clients turn to the others, so the system as a whole still makes progress. */
 import { answerOf } from '../answers.ts';
-import { groupBy } from '../collections.ts';
 import type { History, Operation } from '../history.ts';
 import { showUs } from '../plain.ts';
 import { shownByOperations, type Violation } from '../verdict.ts';
@@ -16,11 +15,11 @@ export function silentServerIn(history: History, stepUs: number): Violation | un
   const ended = history.filter(
     ({ answer, returnUs }) => answer?.by !== undefined && typeof returnUs === 'number',
   );
-  for (const [f, kind] of groupBy(ended, (operation) => operation.f)) {
+  for (const [f, kind] of Map.groupBy(ended, (operation) => operation.f)) {
     const before = kind.filter(({ returnUs }) => returnUs! < stepUs);
     // Followers may ignore requests, and any server may have become one.
     if (before.some(isUnanswered)) continue;
-    for (const [server, requests] of groupBy(kind, ({ answer }) => answer!.by!)) {
+    for (const [server, requests] of Map.groupBy(kind, ({ answer }) => answer!.by!)) {
       const since = requests.filter(({ callUs }) => callUs! >= stepUs);
       const hasAnswered = before.some(({ answer }) => answer!.by === server);
       if (!hasAnswered || since.length < failuresMin || !since.every(isUnanswered)) continue;

@@ -1,6 +1,5 @@
 /** By how much wrong clocks can cut a lease short. That depends on whose clock is wrong, in which direction, and when. */
 import type { PeriodUs } from '../availability.ts';
-import { groupBy } from '../collections.ts';
 import type { Hindrance } from './holds.ts';
 
 /** The faults of the clocks that have a part in a lease. A machine may have several parts. */
@@ -20,7 +19,7 @@ export function clockCost(
   leaseUs = Infinity,
 ): { earlyUs: number; lostUs: number } {
   const worst = (faults: readonly Hindrance[], measure: (ofOneClock: Hindrance[]) => number) =>
-    Math.max(0, ...[...groupBy(faults, clockOf).values()].map(measure));
+    Math.max(0, ...[...Map.groupBy(faults, clockOf).values()].map(measure));
   const fastUs = Math.max(
     worst(servers, (faults) => gainUs(faults, period, leaseUs)),
     worst(rivals, (faults) => Math.max(gainUs(faults, period, leaseUs), leadUs(faults, period))),

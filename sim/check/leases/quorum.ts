@@ -1,5 +1,4 @@
 /** What a lock must survive if it is taken on a majority of independent stores (Sanfilippo, *Distributed locks with Redis*). */
-import { groupBy } from '../collections.ts';
 import {
   endsLease,
   type Hindrance,
@@ -14,7 +13,7 @@ const storesIn = (writes: readonly RedisWrite[]) => [...new Set(writes.map(({ st
 
 /** The stores of a quorum lock: three or more that get the same keys, which shards do not. Empty for any other lock. */
 export function quorumOf({ layout }: LockLog): string[] {
-  const copied = [...groupBy(layout.writes, ({ key }) => key).values()]
+  const copied = [...Map.groupBy(layout.writes, ({ key }) => key).values()]
     .filter((writes) => storesIn(writes).length > 2)
     .flat();
   const stores = storesIn(copied);

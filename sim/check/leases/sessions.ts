@@ -1,5 +1,4 @@
 /** A lease may belong to a *session*, which a process renews whether or not it holds a lock (Burrows, *The Chubby lock service*, §2.8). */
-import { groupBy } from '../collections.ts';
 import type { KeyUse, LeaseTerms, LockLog, RedisWrite } from './holds.ts';
 
 /** The renewals of a session, in order. */
@@ -41,7 +40,7 @@ export function sessionsOf(machine: string, { layout, holds, terms }: LockLog): 
   const changes = layout.writes.filter(({ hasChanged }) => hasChanged);
   // The key of a lock also expires and is read, but rivals ask to change it.
   const contested = new Set(layout.writes.filter((write) => !isOwn(write)).map(({ key }) => key));
-  return [...groupBy(changes, ({ key }) => key).values()]
+  return [...Map.groupBy(changes, ({ key }) => key).values()]
     .filter(
       (writes) => !contested.has(writes[0]!.key) && writes.at(-1)!.atUs - writes[0]!.atUs >= terms.marginUs,
     )

@@ -1,6 +1,5 @@
 /** Why a lock that is correct may stay taken. */
 import { answerOf } from '../answers.ts';
-import { groupBy } from '../collections.ts';
 import type { History } from '../history.ts';
 import type { LockLog } from './holds.ts';
 
@@ -20,7 +19,7 @@ export function orphanedLocks(
   holds: LockLog['holds'] = [],
 ): Set<string> {
   const orphaned = new Set<string>();
-  for (const [key = '', operations] of groupBy(history, (operation) => operation.key)) {
+  for (const [key = '', operations] of Map.groupBy(history, (operation) => operation.key)) {
     const requests = operations.filter(({ f }) => f === 'acquire' || f === 'use');
     const grantUs = requests.findLast((request) => answerOf(request) === 'success')?.callUs ?? 0;
     for (const request of requests) {

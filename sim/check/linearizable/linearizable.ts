@@ -2,7 +2,6 @@
  * Linearizability (Herlihy & Wing, TOPLAS 1990): whether a concurrent history could have come from a single copy that
  * does one thing at a time.
  */
-import { groupBy } from '../collections.ts';
 import { assertWellFormed, type History, type Operation } from '../history.ts';
 import { assertUnderstood, type Model } from '../models/index.ts';
 import { counted } from '../plain.ts';
@@ -95,7 +94,7 @@ export function linearizable(
     assertUnderstood(model, history);
   }
   // The smallest first: they leave most of their share.
-  const parts = [...(quiet?.others ?? groupBy(history, model.key))].sort(
+  const parts = [...(quiet?.others ?? Map.groupBy(history, model.key))].sort(
     ([, left], [, right]) => left.length - right.length,
   );
   const keys = parts.length + (quiet?.keys ?? 0);

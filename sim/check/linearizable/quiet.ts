@@ -9,7 +9,7 @@
  * An operation of unknown outcome takes effect just before an operation that would be impossible otherwise, or never.
  * So a key that is accepted has a linearization, but one that is not accepted may have one, too.
  */
-import { getOrCreate, groupBy } from '../collections.ts';
+import { getOrCreate } from '../collections.ts';
 import { assertWellFormedOperation, type History, type Operation } from '../history.ts';
 import { illegal, type Model, understanding } from '../models/index.ts';
 import { same } from '../plain.ts';
@@ -111,7 +111,7 @@ export function quietKeys(history: History, model: Model): Quiet | undefined {
       : left.size === keyStates.size
         ? history
         : history.filter((operation) => left.has(model.key(operation)));
-  return { keys, operations, others: groupBy(others, model.key) };
+  return { keys, operations, others: Map.groupBy(others, model.key) };
 }
 
 const createKeyState = (initial: unknown): KeyState => ({

@@ -1,6 +1,6 @@
 /** Which version of a register comes before which, as far as the history reveals it. */
 
-import { getOrCreate, groupBy } from '../collections.ts';
+import { getOrCreate } from '../collections.ts';
 import type { Operation } from '../history.ts';
 import { endOf } from '../history.ts';
 import { show } from '../plain.ts';
@@ -211,7 +211,7 @@ function inRealTime(
     const operation = operationOf(touch);
     return { touch, call: operation.call, end: endOf(operation) };
   });
-  for (const ofKey of groupBy(timed, ({ touch }) => touch.keyId).values()) {
+  for (const ofKey of Map.groupBy(timed, ({ touch }) => touch.keyId).values()) {
     const byCall = ofKey.toSorted((left, right) => left.call - right.call);
     const byEnd = ofKey.toSorted((left, right) => compare(left.end, right.end));
     let returned = 0;

@@ -6,7 +6,7 @@ import { deathLines, outputLines, refusalLines, startUpLines } from '../../../re
 import { listed } from '../../../reports/words/faults.ts';
 import { reasonText } from '../../../reports/words/reasons.ts';
 import { unsupportedText } from '../../../reports/words/unsupported.ts';
-import { distinctBy, groupBy } from '../../check/collections.ts';
+import { distinctBy } from '../../check/collections.ts';
 import type { RefusedConnection } from '../../engine/index.ts';
 import { problemLines } from '../../engine/scenario/problem.ts';
 import { titleOf } from '../../http/requests/routes.ts';
@@ -83,7 +83,7 @@ export class TrialReport {
       programs.some(({ host, listened }) =>
         listened.some(({ port }) => to === `${host}:${port}` || to === `localhost:${port}`),
       );
-    const refusals = groupBy(lastingRefusals(trial), isListening);
+    const refusals = Map.groupBy(lastingRefusals(trial), isListening);
     const explain = (isEarly: boolean, heading: string, advice: string) => {
       const lines = refusalLines(refusals.get(isEarly) ?? []).map((line) => line.trim());
       if (lines.length > 0) this.caution(heading, ...lines, advice);

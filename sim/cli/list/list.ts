@@ -1,5 +1,4 @@
 /** `skerry list`: everything that is built in, from an overview down to the page of one entry. */
-import { groupBy } from '../../check/collections.ts';
 import { listed } from '../../engine/index.ts';
 import { UsageError } from '../../platform/usage-error.ts';
 import { near, quoted } from '../arguments.ts';
@@ -188,7 +187,7 @@ const next = ({ palette }: ListStyle, ...commands: readonly string[]): string[] 
 
 function byFamily(entries: readonly ListEntry[]): Map<string, ListEntry[]> {
   const inFamilies = entries.filter(({ family }) => family !== undefined);
-  return groupBy(inFamilies, ({ family }) => family!);
+  return Map.groupBy(inFamilies, ({ family }) => family!);
 }
 
 function unknownName(name: string, names: readonly string[]): UsageError {

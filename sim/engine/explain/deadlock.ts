@@ -1,5 +1,4 @@
 /** Finds the sides of a deadlock in a database, however many other transactions are queued behind them. */
-import { groupBy } from '../../check/collections.ts';
 import type { TraceEventOf } from '../world/events.ts';
 import { intersect } from '../world/programs/read-write-sets.ts';
 import { type Candidate, type ContestedLock, eventStep } from './candidates.ts';
@@ -78,7 +77,7 @@ export function withSidesOfDeadlock(chosen: Candidate[], { trace }: Pick<Scene, 
 }
 
 function waitersAt(error: Statement, sent: readonly Statement[]): Waiter[] {
-  const byConnection = groupBy(
+  const byConnection = Map.groupBy(
     sent.filter(({ host }) => host === error.host),
     ({ connection }) => connection,
   );

@@ -46,7 +46,7 @@ export function statementsNaming(
   sent: readonly Statement[],
 ): Statement[] {
   if (isUnique(identifier)) {
-    const whole = new RegExp(`(?<![a-z\\d])${identifier.value.replace(/[^\w\s]/g, '\\$&')}(?![a-z\\d])`, 'i');
+    const whole = new RegExp(`(?<![a-z\\d])${RegExp.escape(identifier.value)}(?![a-z\\d])`, 'i');
     return sent.filter(({ text, parameters = [], result = '', scriptWrites = [] }) =>
       [text, ...parameters, result, ...scriptWrites.map((write) => write.text)].some((part) =>
         whole.test(part),

@@ -1,6 +1,5 @@
 /** The steps that explain a failed invariant: what was done about the rows that it names, however long ago. */
 
-import { groupBy } from '../../check/collections.ts';
 import type { Subject } from '../../check/index.ts';
 import type { TraceEventOf } from '../world/events.ts';
 import { type Candidate, eventStep, operationStep } from './candidates.ts';
@@ -126,7 +125,7 @@ const operationsOf = (statements: Iterable<Statement>): ReadonlySet<string | und
 /** Adds the other statements of the same requests. For background work, adds what begins, ends or fails the same transactions. */
 function withSurroundings(naming: ReadonlySet<Statement>, sent: Period): Period {
   const operations = operationsOf(naming);
-  const sessions = groupBy(sent, ({ host, client, connection }) => `${host} ${client} ${connection}`);
+  const sessions = Map.groupBy(sent, ({ host, client, connection }) => `${host} ${client} ${connection}`);
   const frames = new Set(
     [...sessions.values()]
       .flatMap(transactionsIn)

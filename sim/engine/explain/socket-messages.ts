@@ -2,7 +2,7 @@
  * Makes messages of the data that programs write to their sockets, and tells which of them answer others. Both are guesses, and only
  * decide how a run is shown.
  */
-import { addTo, getOrCreate, groupBy } from '../../check/collections.ts';
+import { addTo, getOrCreate } from '../../check/collections.ts';
 import { isMap } from '../../check/plain.ts';
 import type { TraceEvent, TraceEventOf } from '../world/events.ts';
 import type { ConnectionReader, MessageReader } from '../world/sockets/bytes.ts';
@@ -126,7 +126,7 @@ class Streams {
 /** If messages of all kinds have the same fields, as with Protocol Buffers, a kind does not use those that it always leaves empty or zero. */
 function withoutDefaults(trace: TraceEvent[]): TraceEvent[] {
   const messages = trace.filter(isPacket).filter(({ role, body }) => role === 'send' && isMap(body));
-  const shapes = groupBy(messages, ({ body }) => Object.keys(body as object).join());
+  const shapes = Map.groupBy(messages, ({ body }) => Object.keys(body as object).join());
   const [commonest = []] = [...shapes.values()].sort((left, right) => right.length - left.length);
   const kinds = new Set(commonest.map(({ message }) => message));
   if (kinds.size < 3 || commonest.length < 0.9 * messages.length) return trace;
@@ -190,7 +190,7 @@ export function withAnswers(trace: readonly ReadEvent[]): ReadEvent[] {
 
   const answered = new Set(requests.values());
   const occasions = occasionsIn(trace);
-  const reactions = groupBy(sends, (packet) => `${packet.sentIn} ${packet.from} ${packet.message}`);
+  const reactions = Map.groupBy(sends, (packet) => `${packet.sentIn} ${packet.from} ${packet.message}`);
   for (const [packet, ...others] of reactions.values()) {
     const request = occasions.get(packet!.sentIn);
     if (request?.role !== 'send' || request.content === undefined || request.from !== packet!.to) continue;

@@ -1,6 +1,5 @@
 /** Selects the SQL statements and Redis commands of a counterexample. */
 
-import { groupBy } from '../../check/collections.ts';
 import type { TraceEventOf } from '../world/events.ts';
 import { intersect } from '../world/programs/read-write-sets.ts';
 import type { Candidate } from './candidates.ts';
@@ -55,7 +54,7 @@ function needlessReads(sent: Period, scene: Scene): Set<StatementEvent> {
   const ids = new Set(
     scene.record.history.filter((operation) => isServedEarlier(operation, scene)).map(({ id }) => id),
   );
-  const served = [...groupBy(sent, ({ task }) => task.operation)].flatMap(([id, events]) =>
+  const served = [...Map.groupBy(sent, ({ task }) => task.operation)].flatMap(([id, events]) =>
     id !== undefined && ids.has(id) && events.every(isPlainRead) ? events : [],
   );
   return new Set(served.slice(0, -1));
@@ -94,7 +93,7 @@ function aboutKey(sent: Period, { about: { key } }: Scene): Period {
         .split(/[^\w-]+/)
         .includes(key),
   );
-  const alike = groupBy(
+  const alike = Map.groupBy(
     naming.length > 0 ? naming : sent,
     (event) => `${event.client} ${event.text} ${event.result}`,
   );

@@ -1,5 +1,4 @@
 /** Adds to the statements of a counterexample what the stores have done about them: keys that expired, and messages to subscribers. */
-import { groupBy } from '../../check/collections.ts';
 import type { TraceEvent, TraceEventOf } from '../world/events.ts';
 import type { Candidate } from './candidates.ts';
 import type { Scene } from './scene.ts';
@@ -107,7 +106,7 @@ function laterPushesOf(statement: Statement, sent: readonly Push[]): Push[] {
         );
     }
   };
-  const byConnection = groupBy(
+  const byConnection = Map.groupBy(
     sent.filter((push) => push.atUs >= overlapsFromUs && carries(push)),
     ({ service, connection }) => `${service} ${connection}`,
   );

@@ -1,6 +1,5 @@
 /** What a program keeps trying in vain. A library may swallow the errors, but the database or the network has seen them. */
 
-import { groupBy } from '../../check/collections.ts';
 import type { TraceEvent, TraceEventOf } from '../world/events.ts';
 import type { MessageReader } from '../world/sockets/bytes.ts';
 import type { Candidate } from './candidates.ts';
@@ -127,7 +126,7 @@ function stuckAmong<T extends Attempt>(attempts: readonly T[], trace: readonly T
     ({ identity, failure }, at) => failure && at > (lastSuccesses.get(identity) ?? -1),
   );
   return (
-    [...groupBy(failures, ({ failure }) => failure).values()]
+    [...Map.groupBy(failures, ({ failure }) => failure).values()]
       .filter((alike) => alike.length >= timesMin)
       // A program that has given up, or has long stopped trying, is not stuck on it.
       .filter((alike) => endUs - alike.at(-1)!.atUs <= (alike.at(-1)!.atUs - alike[0]!.atUs) / 2)

@@ -1,4 +1,3 @@
-import { groupBy } from '../../check/collections.ts';
 import { isMap, isObject } from '../../check/plain.ts';
 import type { StateDifference } from './steps.ts';
 
@@ -53,7 +52,7 @@ export function differencesOf(from: unknown, to: unknown, path = ''): StateDiffe
 
 function differencesOfLists(from: unknown[], to: unknown[], path: string): StateDifference[] {
   const without = (list: unknown[], other: unknown[]) => {
-    const unmatched = groupBy(other, textOf);
+    const unmatched = Map.groupBy(other, textOf);
     return list.filter((entry) => !unmatched.get(textOf(entry))?.splice(-1).length);
   };
   // The first part of an entry is usually its name. An entry that keeps its name has changed rather than been replaced.

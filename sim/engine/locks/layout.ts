@@ -1,6 +1,6 @@
 /** Learns from the scenario and the traffic of a run which machines a lock depends on, and what each of them can lose. */
 import type { PeriodUs } from '../../check/availability.ts';
-import { countWhile, getOrCreate, groupBy } from '../../check/collections.ts';
+import { countWhile, getOrCreate } from '../../check/collections.ts';
 import type { KeyUse, LockLayout, RedisWrite } from '../../check/index.ts';
 import type { Scenario } from '../scenario/index.ts';
 import { holdsObjects } from '../scenario/machines/objects.ts';
@@ -24,7 +24,7 @@ export class ObservedLayout implements LockLayout {
     const { accesses } = world.programs;
     this.#databases = new Map(entriesOf(scenario.machines, 'service'));
     const sets = replicatedMachinesOf(scenario);
-    const groups = () => [...groupBy(world.servers, (id) => world.machine(id).group).values()];
+    const groups = () => [...Map.groupBy(world.servers, (id) => world.machine(id).group).values()];
     // The machines of a test's objects only start later.
     this.#replicaSets = holdsObjects(scenario.machines) ? groups : () => sets;
     if ([...this.#databases.values()].every(({ service }) => service !== 'redis')) return;

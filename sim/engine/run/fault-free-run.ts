@@ -10,7 +10,7 @@ import { observeBehaviours } from './observing/behaviours.ts';
 import type { Calibration } from './settings/calibration.ts';
 
 /** By scenario. It must only be shared by runs of the same programs. */
-export type CalibrationCache = WeakMap<Scenario, Calibration>;
+export type CalibrationCache = WeakMap<WeakKey, Calibration>;
 
 /** The run is looked at this often, and ends once so many operations have succeeded and the system works. */
 const stepUs = 500_000;

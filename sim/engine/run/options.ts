@@ -50,7 +50,7 @@ export interface RunHooks extends Pick<BuildOptions, 'driver' | 'setUp' | 'watch
   /** Saves the fault-free run that the settings of all seeds are scaled to. It must only be shared by runs of the same programs. */
   readonly calibrationCache?: CalibrationCache;
   /** Saves each scenario with what its checks have learnt from fault-free runs. Only runs of the same programs may share it. */
-  readonly endingsCache?: WeakMap<Scenario, Scenario>;
+  readonly endingsCache?: WeakMap<WeakKey, Scenario>;
   /** Saves when the system of a regression test is ready. Only runs of the same programs may share it. */
   readonly readinessCache?: WeakMap<Scenario, number | undefined>;
   /** Saves what a search method has worked out about a scenario for all of its seeds. Only runs of the same programs may share it. */

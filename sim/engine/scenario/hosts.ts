@@ -3,7 +3,6 @@
 import type { RoleCounts } from '../../../protocols/guarantees.ts';
 import type { HostId } from '../../../protocols/host.ts';
 import type { Protocol, Role } from '../../../protocols/protocol.ts';
-import { groupBy } from '../../check/collections.ts';
 import type { World } from '../world/world.ts';
 import type { Scenario } from './scenario.ts';
 
@@ -157,7 +156,7 @@ export const entryNamedBy = (name: string, entries: readonly string[]): string =
 /** The largest group of servers that are replicas of each other. `replicas/replicas.ts` works out the groups. */
 export function replicasAmong({ servers, machines }: Pick<World, 'servers' | 'machines'>): readonly HostId[] {
   const members = machines.filter(({ id }) => servers.includes(id));
-  return [...groupBy(members, ({ group }) => group).values()]
+  return [...Map.groupBy(members, ({ group }) => group).values()]
     .reduce((most, some) => (some.length > most.length ? some : most), [])
     .map(({ id }) => id);
 }

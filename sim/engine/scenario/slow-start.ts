@@ -1,5 +1,4 @@
 /** When a system begins to work, and how a scenario changes so that its random faults wait for that. */
-import { groupBy } from '../../check/collections.ts';
 import { answerOf, type History, type Operation } from '../../check/index.ts';
 import type { Odds } from '../kernel/choices.ts';
 import type { WarmUpSpec } from '../world/spec.ts';
@@ -33,7 +32,7 @@ export const firstGrantUs = (operations: History): number =>
  */
 export function startIn(history: History, isWrite = hasArgument): SystemStart | undefined {
   const first = history.slice(0, firstOperations);
-  const byKind = new Map([...groupBy(history, ({ f }) => f)].map(([f, all]) => [f, firstGrantUs(all)]));
+  const byKind = new Map([...Map.groupBy(history, ({ f }) => f)].map(([f, all]) => [f, firstGrantUs(all)]));
   const expectedUs = first.some(isWrite)
     ? firstGrantUs(history.filter(isWrite))
     : Math.max(...first.map(({ f }) => byKind.get(f)!));

@@ -1,7 +1,6 @@
 /** What runs have exercised: operations, faults, and lines of the user's modules. */
 
 import type { HostId } from '../../../protocols/host.ts';
-import { groupBy } from '../../check/collections.ts';
 import type { RunRecord } from '../run/outcome.ts';
 import type { FaultKind } from '../world/spec.ts';
 
@@ -57,7 +56,7 @@ export function exercisedIn({ history, hits }: Pick<RunRecord, 'history' | 'hits
 export function combinedCoverage(all: readonly Coverage[]): Coverage {
   /** Groups in the order of their keys. */
   const grouped = <T>(of: (coverage: Coverage) => readonly T[], keyOf: (item: T) => string): T[][] => {
-    const groups = groupBy(all.flatMap(of), keyOf);
+    const groups = Map.groupBy(all.flatMap(of), keyOf);
     return [...groups.keys()].sort().map((key) => groups.get(key)!);
   };
   const operations = grouped(

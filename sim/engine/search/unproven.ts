@@ -1,6 +1,6 @@
 /** What the runs of a sweep must have shown, all together, before it can pass. */
 
-import { distinctBy, groupBy } from '../../check/collections.ts';
+import { distinctBy } from '../../check/collections.ts';
 import type { KindCounts, Outcome } from '../run/outcome.ts';
 import { hasRandomFaults, type Scenario, type ScriptedOperation } from '../scenario/scenario.ts';
 import type { Searchable } from './method.ts';
@@ -93,7 +93,7 @@ function unreached(outcomes: readonly Outcome[]): SweepReason[] | undefined {
   const contacts = outcomes.flatMap(({ exercised }) => exercised?.contacts ?? []);
   const reached = new Set(contacts.flatMap((run) => run.reached));
   const refused = contacts.flatMap((run) => run.refused).filter((address) => !reached.has(address));
-  const addresses = [...groupBy(refused, String)].flatMap(([address, runs]) =>
+  const addresses = [...Map.groupBy(refused, String)].flatMap(([address, runs]) =>
     runs.length < refusedRunsMin ? [] : address,
   );
   if (addresses.length > 0) return [{ type: 'never-reached', addresses: addresses.sort() }];

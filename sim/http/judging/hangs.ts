@@ -1,6 +1,5 @@
 /** Finds out what the hanging requests at the end of a run are waiting for, and who holds it. */
 
-import { groupBy } from '../../check/collections.ts';
 import type { Violation } from '../../check/index.ts';
 import type { AnalysedRun } from '../../engine/run/plugin.ts';
 import type { StatementFacts } from '../../engine/world/events.ts';
@@ -119,7 +118,7 @@ function secondConnectionIn(run: AnalysedRun): Wait | undefined {
   const waiters = new Map([...queued.values()].filter(isRequest).map((origin) => [origin.task, origin]));
   for (const { id: peer, database } of waiters.size === 0 ? [] : world.machines) {
     const borrowed = (database?.connections() ?? []).filter(({ isBorrowed }) => isBorrowed);
-    for (const [host, held] of groupBy(borrowed, ({ client }) => client)) {
+    for (const [host, held] of Map.groupBy(borrowed, ({ client }) => client)) {
       const stuck = held.filter(({ task, isBusy }) => waiters.has(task) && !isBusy);
       const others = held.filter((connection) => !stuck.includes(connection));
       // A program may keep a connection for itself, to listen or to hold a lock.

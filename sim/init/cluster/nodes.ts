@@ -1,6 +1,6 @@
 /** Finds the ways in which a project starts the nodes of a cluster: a Compose file, scripts, a launcher, or commands in its README. */
 import { basename, dirname } from 'node:path';
-import { distinctBy, groupBy } from '../../check/collections.ts';
+import { distinctBy } from '../../check/collections.ts';
 import { numbered } from '../../engine/scenario/hosts.ts';
 import { isCommand } from '../../engine/scenario/machines/command.ts';
 import { codeOf } from '../../engine/scenario/replicas/code.ts';
@@ -191,7 +191,7 @@ function mistakeIn(file: string): string | undefined {
 function whyNoCluster(starts: readonly Start[], { omitted = [] }: Partial<ClusterStart>): string {
   if (starts.some(usesDatabase)) return 'its programs use a database';
   if (starts.length > 1) return 'its programs all differ, and the project does not call itself a cluster';
-  const reasons = [...groupBy(omitted, ({ reason }) => reason)].map(
+  const reasons = [...Map.groupBy(omitted, ({ reason }) => reason)].map(
     ([reason, all]) => `${all.map(({ name }) => name).join(', ')}: ${reason}`,
   );
   return `it starts ${starts.length === 0 ? 'no' : 'only one'} node${reasons.length > 0 ? ` (${reasons.join('; ')})` : ''}`;
@@ -471,7 +471,7 @@ function withoutLoners(starts: readonly Start[]): Start[] {
 function hasReplicas(nodes: readonly Start[]): boolean {
   const numbersIn = (node: Start) =>
     `${node.name} ${node.run} ${settingsOf(node)}`.match(/\d+/g)?.join() ?? [];
-  return [...groupBy(nodes, codeKeyOf).values()].some(
+  return [...Map.groupBy(nodes, codeKeyOf).values()].some(
     (twins) =>
       new Set(twins.flatMap(numbersIn)).size > 1 ||
       (twins.length > 1 && twins.some(({ args }) => words.peers.test(args.join(' ')))),
@@ -517,7 +517,7 @@ function withNames(starts: readonly Start[]): ClusterNode[] {
   const hostOf = ({ args, env }: Start) => {
     const hosts =
       [...args, ...Object.values(env)].join(' ').match(/(?<![\w.-])(?!localhost)[a-z][\w-]*(?=:\d)/g) ?? [];
-    const [first, second] = [...groupBy(hosts, String).values()].sort(
+    const [first, second] = [...Map.groupBy(hosts, String).values()].sort(
       (left, right) => right.length - left.length,
     );
     return first !== undefined && first.length > Math.max(1, second?.length ?? 0) ? first[0] : undefined;

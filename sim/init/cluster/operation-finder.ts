@@ -1,7 +1,7 @@
 /** Starts the nodes of a cluster in a simulation, and finds a put and a get by writing values and reading them back. */
 
 import type { Host } from '../../../protocols/host.ts';
-import { distinctBy, groupBy } from '../../check/collections.ts';
+import { distinctBy } from '../../check/collections.ts';
 import type { Clients } from '../../engine/run/drivers/clients.ts';
 import type { Machine } from '../../engine/world/machines/machine.ts';
 import type { InspectedThread, ProgramInspector } from '../../engine/world/programs/inspector.ts';
@@ -216,7 +216,7 @@ export class OperationFinder implements ProgramInspector {
     if (endpoints.length === 0 || this.#plan.goal === 'start') return host.clock.sleep(electionMs[1]!);
     this.findings.setUpFailure = (await clients.run.workload.setUp?.(clients.context, host))?.message;
     const clues = new Map<string, Clues>();
-    for (const [group, members] of groupBy(endpoints, (endpoint) => endpoint.group))
+    for (const [group, members] of Map.groupBy(endpoints, (endpoint) => endpoint.group))
       clues.set(group, { ...this.#plan, routes: await this.#routesOf(members) });
     // Forget the peer routes seen so far: nodes may just have forwarded the requests that were sent to discover their routes.
     this.findings.peerRoutes = [];
@@ -374,7 +374,7 @@ export class OperationFinder implements ProgramInspector {
   async #pairsAmong(endpoints: readonly Endpoint[], clues: ReadonlyMap<string, Clues>): Promise<Pair[]> {
     const { goal } = this.#plan;
     const pairs: Pair[] = [];
-    for (const [group, members] of groupBy(endpoints, (endpoint) => endpoint.group)) {
+    for (const [group, members] of Map.groupBy(endpoints, (endpoint) => endpoint.group)) {
       for (const shapes of typeof goal === 'object' ? [[goal.put]] : putCandidates(clues.get(group)!)) {
         const pair = await this.#firstPair(shapes, members, clues.get(group)!);
         if (pair === undefined) continue;

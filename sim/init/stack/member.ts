@@ -52,7 +52,7 @@ export const packageOf = ({ entry }: NodeCommand, folder: string): string =>
   relativePath('.', packageAround(entry === undefined ? resolve(folder) : dirname(entry))) || '.';
 
 export const mentions = ({ source }: Pick<Code, 'source'>, word: string): boolean =>
-  new RegExp(`(?<![\\w-])${word.replace(/\W/g, '\\$&')}(?![\\w-])`).test(source);
+  new RegExp(`(?<![\\w-])${RegExp.escape(word)}(?![\\w-])`).test(source);
 
 export const variablesWhere = (
   env: EnvironmentVariables,

@@ -1,5 +1,4 @@
 /** The check of the workload `mutex`. */
-import { groupBy } from '../../check/collections.ts';
 import { isGoingOn, leasesKept, lostLeases, lostToFigure } from '../../check/index.ts';
 import { throughout } from '../../engine/scenario/catalogue/check-timing.ts';
 import type { Check } from '../../engine/scenario/catalogue/content.ts';
@@ -15,13 +14,16 @@ export const keepsLeases: Check = {
   figures({ locks, history, faultTimeline }) {
     const { holds } = locks!;
     const lost = lostLeases(locks!, history, faultTimeline.endUs!);
-    const machines = [...groupBy(history, ({ answer }) => answer?.by).entries()];
+    const machines = [...Map.groupBy(history, ({ answer }) => answer?.by).entries()];
     return {
       'lost leases': lost.length,
       'leases lost to a breakdown': lost.filter(({ isBreakdown }) => isBreakdown).length,
       'leases lost with a session': lost.filter(({ isOfSession }) => isOfSession).length,
       ...Object.fromEntries(
-        [...groupBy(lost, ({ fault }) => fault)].map(([fault, { length }]) => [lostToFigure + fault, length]),
+        [...Map.groupBy(lost, ({ fault }) => fault)].map(([fault, { length }]) => [
+          lostToFigure + fault,
+          length,
+        ]),
       ),
       'holds that can be told': holds.filter(({ canBeTold }) => canBeTold).length,
       'holds with a token': holds.filter(({ token }) => token !== undefined).length,

@@ -1,5 +1,4 @@
 /** Explains a Go program that has been stopped in the middle of an event. */
-import { groupBy } from '../../check/collections.ts';
 import { isInWebAssembly } from '../../sandbox/guards/endless-loop.ts';
 import type { Refusal } from '../../sandbox/guards/unsupported.ts';
 
@@ -19,7 +18,9 @@ export function loopingFunctionIn(stacks = ''): string | undefined {
     const frames = [...stack.matchAll(/^\s*at \$?(\S+) \(wasm:\/\//gm)];
     return [...new Set(frames.map(([, name]) => name!).filter(isOfProgram))];
   });
-  const [commonest] = [...groupBy(names, String).values()].sort((left, right) => right.length - left.length);
+  const [commonest] = [...Map.groupBy(names, String).values()].sort(
+    (left, right) => right.length - left.length,
+  );
   return commonest?.[0]?.replace(/\.__(\w+)_\./, '.(*$1).');
 }
 

@@ -121,7 +121,7 @@ export function missingBehind(
     const name = missed
       .map((path) => posix.basename(path))
       .findLast((each) =>
-        new RegExp(`[ /]${each.replace(/\W/g, '\\$&')}: (command )?(not found|No such file)`).test(lastWords),
+        new RegExp(`[ /]${RegExp.escape(each)}: (command )?(not found|No such file)`).test(lastWords),
       );
     if (name !== undefined)
       return {

@@ -3,7 +3,6 @@ import { spawnSync } from 'node:child_process';
 import { type Dirent, existsSync, readdirSync, readFileSync, statSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { parseEnv } from 'node:util';
-import { groupBy } from '../../check/collections.ts';
 
 export interface EnvFile {
   /** Absolute. */
@@ -84,7 +83,7 @@ export function readEnvFiles(paths: readonly string[]): EnvFile[] {
   const files = paths
     .map((path) => ({ path, variables: parseEnv(textOf(path)) as Record<string, string> }))
     .filter(({ variables }) => Object.keys(variables).length > 0);
-  return [...groupBy(files, ({ path }) => dirname(path))].flatMap(([folder, all]) => {
+  return [...Map.groupBy(files, ({ path }) => dirname(path))].flatMap(([folder, all]) => {
     const names = all.map(({ path }) => basename(path));
     // Without git or a repository, this lists nothing.
     const { stdout } = spawnSync('git', ['ls-files', '-z', '--', ...names], {

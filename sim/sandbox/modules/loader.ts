@@ -175,7 +175,7 @@ export class Loader {
       const message = 'require() cannot be used on an ESM graph with top-level await. Use import() instead.';
       throw Object.assign(new Error(message), { code: 'ERR_REQUIRE_ASYNC_MODULE' });
     }
-    module.evaluate();
+    void module.evaluate();
     const namespace = module.namespace() as Record<string, unknown>;
     // Compiled code takes the default export only from modules with this mark.
     const marked = () =>

@@ -6,7 +6,6 @@ import { dirname, extname, join, resolve } from 'node:path';
 import { isSeq, parseDocument } from 'yaml';
 import { z } from 'zod';
 import type { AcceptedFinding } from '../../../reports/result.ts';
-import { groupBy } from '../../check/collections.ts';
 import { type Cause, faultClasses, isSameCause, mayShow } from '../../check/index.ts';
 import { pathsOf } from '../../engine/scenario/machines/section.ts';
 import { protocolsOf } from '../../engine/scenario/machines/spec.ts';
@@ -169,7 +168,7 @@ export class AcceptedFindings {
   /** The entries that the findings of several scenarios probably stand for. */
   renamesIn(findings: readonly NamedFinding[]): Map<AcceptedFinding, NamedFinding> {
     const renames = new Map<AcceptedFinding, NamedFinding>();
-    for (const all of groupBy(findings, ({ file }) => file).values()) {
+    for (const all of Map.groupBy(findings, ({ file }) => file).values()) {
       const causes = all.map(({ cause }) => cause);
       for (const [at, entry] of this.renamed(all[0]!, causes).entries())
         if (entry) renames.set(entry, all[at]!);

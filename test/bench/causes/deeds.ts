@@ -1,5 +1,5 @@
 /** What each machine has done in each of its turns, in a form in which two runs can be compared. */
-import { getOrCreate, groupBy } from '../../../sim/check/collections.ts';
+import { getOrCreate } from '../../../sim/check/collections.ts';
 import { textOf } from '../../../sim/engine/explain/values.ts';
 import type { Outcome } from '../../../sim/engine/index.ts';
 
@@ -63,7 +63,7 @@ export function deviationsOf(faulty: Outcome, correct: Outcome): Deviation[] {
     );
   // A message is only in the trace once it has arrived, so both runs must be cut at the same time.
   const endUs = Math.min(faulty.virtualUs, correct.virtualUs);
-  const twins = groupBy(turnsOf(correct, endUs), identityOf);
+  const twins = Map.groupBy(turnsOf(correct, endUs), identityOf);
   return turnsOf(faulty, endUs).map((turn) => {
     const expected = twins.get(identityOf(turn))?.shift()?.deeds ?? [];
     return { turn, wrong: without(turn.deeds, expected), omitted: without(expected, turn.deeds) };

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { EdnReader } from '../../../sim/check/formats/edn.ts';
 import { mutated } from './pieces.ts';
@@ -125,9 +125,9 @@ describe('after a mistake, reading continues at the next line', () => {
   });
 });
 
-test('damaged texts never throw an error, whatever the size of the pieces', () => {
+test('damaged texts never throw an error, whatever the size of the pieces', async () => {
   const sample = '[{:process 0, :f :txn, :value [[:r "x" nil] #{1 2}], :time 1.5}\n ; c\n #op{:a \\a}]';
-  fc.assert(
+  await fc.assert(
     fc.property(mutated(sample), fc.integer({ min: 1, max: 20 }), (text, size) => {
       expect(read(text, size)).toEqual(read(text));
     }),

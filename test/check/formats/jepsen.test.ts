@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { checkers, type Operation, readHistory } from '../../../sim/check/index.ts';
 import { inPieces, mistakesIn, mutated } from './pieces.ts';
@@ -264,8 +264,8 @@ test.each([
     'INFO  jepsen.util - 0\t:invoke\t:cas\t[1 2]\nINFO  jepsen.util - 0\t:fail\t:cas\t[1 2]',
   ],
   ['maelstrom', '0\t:invoke\t:cas\t[1 2]\n0\t:fail\t:cas\t[1 2]\t[22 "x"]'],
-])('damaged lines of %s never throw an error', (format, sample) => {
-  fc.assert(
+])('damaged lines of %s never throw an error', async (format, sample) => {
+  await fc.assert(
     fc.property(mutated(sample), fc.integer({ min: 1, max: 50 }), fc.boolean(), (text, size, independent) => {
       for (const { line } of inPieces(text, size, format, { independent }).findings) {
         expect(line).toBeGreaterThan(0);

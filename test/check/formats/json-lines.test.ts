@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { checkers, type Operation, operationLine, readHistory } from '../../../sim/check/index.ts';
 import { inPieces, mistakesIn, mutated } from './pieces.ts';
@@ -269,7 +269,7 @@ test('200,000 operations, in pieces that end anywhere', () => {
   });
 });
 
-test('damaged lines never throw an error', () => {
+test('damaged lines never throw an error', async () => {
   const sample = [
     invoke,
     ok,
@@ -279,7 +279,7 @@ test('damaged lines never throw an error', () => {
   ]
     .map((line) => JSON.stringify(line))
     .join('\n');
-  fc.assert(
+  await fc.assert(
     fc.property(mutated(sample), fc.integer({ min: 1, max: 50 }), (text, size) => {
       const { operations, findingCount, findings } = inPieces(text, size, 'json-lines');
       expect(operations.length + findingCount).toBeGreaterThanOrEqual(0);

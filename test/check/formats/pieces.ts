@@ -1,6 +1,6 @@
 /** Texts read in pieces, and damaged texts. */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { HistoryReader, type ReadOptions, type RecordedHistory } from '../../../sim/check/formats/read.ts';
 import { readHistory } from '../../../sim/check/index.ts';
 

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { endOf, type Operation } from '../../../sim/check/history.ts';
 import { casRegister, kv, linearizable, type Model, register } from '../../../sim/check/index.ts';
@@ -208,9 +208,9 @@ describe('the verdict does not depend on', () => {
     call: move(operation.call),
     return: operation.return === null ? null : move(operation.return),
   });
-  test.each(changes)('%s', (_, change) => {
+  test.each(changes)('%s', async (_, change) => {
     const seen = new Set<string>();
-    fc.assert(
+    await fc.assert(
       fc.property(fc.integer(), (seed) => {
         const history = randomHistory(seed, shape);
         seen.add(verdict(history));
@@ -220,8 +220,8 @@ describe('the verdict does not depend on', () => {
     );
     expect(seen).toEqual(new Set(['passed', 'failed']));
   });
-  test('the order in which operations are listed', () => {
-    fc.assert(
+  test('the order in which operations are listed', async () => {
+    await fc.assert(
       fc.property(fc.integer(), (seed) => {
         const history = randomHistory(seed, shape);
         expect(verdict(history.toReversed())).toBe(verdict(history));
@@ -229,8 +229,8 @@ describe('the verdict does not depend on', () => {
       { seed: 2, numRuns: 300 },
     );
   });
-  test('whether operations take longer, if it passed', () => {
-    fc.assert(
+  test('whether operations take longer, if it passed', async () => {
+    await fc.assert(
       fc.property(fc.integer(), (seed) => {
         const history = randomHistory(seed, { ...shape, wrongOneIn: 0 });
         const longer = history.map((operation, at) =>

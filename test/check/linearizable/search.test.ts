@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { type History, illegal, type Model, type Operation, register } from '../../../sim/check/index.ts';
 import { layOut } from '../../../sim/check/linearizable/layout.ts';
@@ -21,9 +21,9 @@ const operationsAt = (spans: readonly (readonly [number, number])[], f: string):
   }));
 
 describe('the bits of the window', () => {
-  test('two operations share a bit only if the first returned before the second was called', () => {
+  test('two operations share a bit only if the first returned before the second was called', async () => {
     let shared = 0;
-    fc.assert(
+    await fc.assert(
       fc.property(intervals(12, 6), (spans) => {
         const { call, returned, bit } = layOut(operationsAt(spans, 'write'), register);
         for (const [later, laterBit] of bit.entries()) {
@@ -79,8 +79,8 @@ describe('rule 1: no configuration is explored twice', () => {
     // Each operation after each subset of the other four, and `end` after all of them.
     expect(questions.length).toBe(5 * 2 ** 4 + 1);
   });
-  test('operations that reuse bits of earlier ones', () => {
-    fc.assert(
+  test('operations that reuse bits of earlier ones', async () => {
+    await fc.assert(
       fc.property(intervals(8, 8), (spans) => {
         expect(repeated(questionsAbout(operationsAt(spans, 'add')))).toEqual([]);
       }),

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import {
   Choices,
@@ -11,9 +11,9 @@ import {
 
 const label = fc.string({ minLength: 1, maxLength: 12 });
 
-test('a draw depends on seed, label and ordinal only, not on draws under other labels', () => {
+test('a draw depends on seed, label and ordinal only, not on draws under other labels', async () => {
   const drawn = fc.record({ label, limit: fc.integer({ min: 1, max: 2 ** 32 }) });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.string(), fc.array(drawn), fc.array(drawn), (seed, wanted, noise) => {
       const ours = wanted.map(({ label: drawLabel, limit }) => ({ label: `ours ${drawLabel}`, limit }));
       const alone = new Choices(seed);
@@ -37,8 +37,8 @@ test('the value changes with the seed, the label and the ordinal', () => {
   expect(draw('a', 'x')).toBe(values[0]);
 });
 
-test('values range from 0 to the limit, exclusive', () => {
-  fc.assert(
+test('values range from 0 to the limit, exclusive', async () => {
+  await fc.assert(
     fc.property(fc.string(), fc.integer({ min: 1, max: 2 ** 32 }), (seed, limit) => {
       const value = new Choices(seed).below(limit, 'x');
       expect(Number.isInteger(value) && value >= 0 && value < limit).toBe(true);
@@ -136,8 +136,8 @@ test('zero is uneventful: only certain events happen, and the first option is ch
   expect(choices.chance([1, 1], 'certain')).toBe(true);
 });
 
-test('a recorded tape replays with any seed', () => {
-  fc.assert(
+test('a recorded tape replays with any seed', async () => {
+  await fc.assert(
     fc.property(fc.array(fc.tuple(label, fc.integer({ min: 1, max: 1000 }))), (draws) => {
       const recording = new Choices('recorded', { record: true });
       const expected = draws.map(([drawLabel, limit]) => recording.below(limit, drawLabel));

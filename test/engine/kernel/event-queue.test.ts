@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { type EventHandle, EventQueue } from '../../../sim/engine/kernel/event-queue.ts';
 
@@ -50,8 +50,8 @@ class SortedArray {
   }
 }
 
-test('events are ordered by (time, tie, insertion), whichever are cancelled', () => {
-  fc.assert(
+test('events are ordered by (time, tie, insertion), whichever are cancelled', async () => {
+  await fc.assert(
     fc.property(fc.array(step, { minLength: 1, maxLength: 300, size: 'max' }), (steps) => {
       const queue = new EventQueue(2);
       const reference = new SortedArray();

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { toJson } from '../../../sim/engine/run/observing/exposed.ts';
 import { snapshotOf } from '../../../sim/engine/run/observing/snapshot.ts';
@@ -17,7 +17,7 @@ const anyState = fc.anything({
   withSparseArray: true,
 });
 
-test('a snapshot has the JSON of its state, leaves the previous one as it was, and is only new if that JSON has changed', () => {
+test('a snapshot has the JSON of its state, leaves the previous one as it was, and is only new if that JSON has changed', async () => {
   const property = fc.property(anyState, anyState, (earlier, later) => {
     const previous = snapshotOf(earlier, undefined);
     const snapshot = snapshotOf(later, previous);
@@ -26,7 +26,7 @@ test('a snapshot has the JSON of its state, leaves the previous one as it was, a
     expect(snapshot === previous).toBe(toJson(later) === toJson(earlier));
     expect(snapshotOf(later, snapshot)).toBe(snapshot);
   });
-  fc.assert(property, { numRuns: 1000 });
+  await fc.assert(property, { numRuns: 1000 });
 });
 
 test('a snapshot notices a change in place, and shares everything else with the previous one', () => {

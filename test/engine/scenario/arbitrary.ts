@@ -1,5 +1,5 @@
 /** Random scenario files that are valid with the catalogue of `fixture.ts`. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 /** From `least` microseconds to some seconds, in different units. */
 const duration = (least: number) =>

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { formatProblem, readScenario } from '../../../sim/engine/scenario/index.ts';
 import { formatPath } from '../../../sim/engine/scenario/problem.ts';
@@ -60,14 +60,14 @@ it('quotes keys that contain line breaks or spaces', () => {
 });
 
 describe('the parser never throws', () => {
-  it('random text', () => {
-    fc.assert(
+  it('random text', async () => {
+    await fc.assert(
       fc.property(fc.oneof(fc.string(), fc.string({ unit: 'binary' })), (text) => expectAnswer(text)),
     );
   });
 
-  it('random pieces of scenarios', () => {
-    fc.assert(
+  it('random pieces of scenarios', async () => {
+    await fc.assert(
       fc.property(fc.array(pieces, { maxLength: 60 }), fc.constantFrom('', ' '), (parts, glue) =>
         expectAnswer(parts.join(glue)),
       ),
@@ -75,13 +75,13 @@ describe('the parser never throws', () => {
     );
   });
 
-  it('a valid file with a few edits', () => {
+  it('a valid file with a few edits', async () => {
     const edit = fc.record({
       at: fc.nat(EXAMPLE.length),
       remove: fc.nat(12),
       insert: fc.oneof(fc.constant(''), pieces),
     });
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(edit, { minLength: 1, maxLength: 4 }), (edits) => {
         let text = EXAMPLE;
         for (const { at, remove, insert } of edits)
@@ -92,10 +92,10 @@ describe('the parser never throws', () => {
     );
   });
 
-  it('a valid file with some words replaced', () => {
+  it('a valid file with some words replaced', async () => {
     const tokens = EXAMPLE.split(/(?<=[\s,[\]{}:])|(?=[\s,[\]{}:])/);
     const swap = fc.record({ index: fc.nat(tokens.length - 1), word: pieces });
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(swap, { minLength: 1, maxLength: 3 }), (swaps) => {
         const changed = [...tokens];
         for (const { index, word } of swaps) changed[index] = word;
@@ -105,7 +105,7 @@ describe('the parser never throws', () => {
     );
   });
 
-  it('--set with random paths and values', () => {
+  it('--set with random paths and values', async () => {
     const steps = fc.constantFrom(
       'network',
       'loss',
@@ -124,12 +124,12 @@ describe('the parser never throws', () => {
       .array(steps, { minLength: 1, maxLength: 4 })
       .map((parts) => parts.join('.').replaceAll('.[', '['));
     const set = fc.tuple(fc.oneof(path, fc.string()), pieces).map(([left, right]) => `${left}=${right}`);
-    fc.assert(fc.property(fc.array(set, { maxLength: 3 }), (sets) => expectAnswer(EXAMPLE, sets)));
+    await fc.assert(fc.property(fc.array(set, { maxLength: 3 }), (sets) => expectAnswer(EXAMPLE, sets)));
   });
 
-  it('any value of a module', () => {
+  it('any value of a module', async () => {
     const scenarioLike = fc.dictionary(fc.constantFrom(...words), fc.anything());
-    fc.assert(
+    await fc.assert(
       fc.property(fc.oneof(fc.anything({ withBigInt: true, withDate: true }), scenarioLike), (value) => {
         const parsed = readScenario(value, { file: 'x.ts', catalogue });
         if (!parsed.ok)

@@ -1,6 +1,6 @@
 /** The one language for paths into JSON. */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import {
   formatJsonPath,
@@ -45,9 +45,9 @@ test.each([
   expect(jsonPathProblem(path)).toMatchObject({ code: 'syntax' });
 });
 
-test('the path of a match selects that value again', () => {
+test('the path of a match selects that value again', async () => {
   const keys = fc.string({ unit: fc.constantFrom(...`a1.'"\\[ \n$é`) }).filter((key) => key !== '');
-  fc.assert(
+  await fc.assert(
     fc.property(fc.dictionary(keys, fc.array(fc.dictionary(keys, fc.nat()))), (value) => {
       for (const match of select(value, '$..*'))
         expect(select(value, formatJsonPath(match.steps))).toEqual([match]);

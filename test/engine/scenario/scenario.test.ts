@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { Ajv2020 } from 'ajv/dist/2020.js';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { parse as parseYaml } from 'yaml';
 import { reference } from '../../../reports/reference.ts';
@@ -254,8 +254,8 @@ describe('a module', () => {
 });
 
 describe('writing a scenario', () => {
-  it('and reading it again yields the same scenario', () => {
-    fc.assert(
+  it('and reading it again yields the same scenario', async () => {
+    await fc.assert(
       fc.property(scenarioFiles, (file) => {
         const scenario = read(file);
         expect(read(writeScenario(scenario, catalogue))).toStrictEqual(scenario);

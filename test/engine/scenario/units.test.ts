@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import {
   formatDuration,
@@ -53,22 +53,22 @@ describe('durations', () => {
     expect(duration('-0s', true)).toBe(0);
   });
 
-  it('any number of microseconds can be written and read back', () => {
+  it('any number of microseconds can be written and read back', async () => {
     const us = fc.oneof(
       fc.integer({ min: -3_600_000_000_000_000, max: 3_600_000_000_000_000 }),
       fc
         .tuple(fc.integer({ min: 0, max: 9_999 }), fc.constantFrom(1, 1e3, 1e6, 6e7, 3.6e9))
         .map(([n, unit]) => n * unit),
     );
-    fc.assert(
+    await fc.assert(
       fc.property(us, (value) => {
         expect(duration(formatDuration(value), true)).toBe(value);
       }),
     );
   });
 
-  it('decimals are exact', () => {
-    fc.assert(
+  it('decimals are exact', async () => {
+    await fc.assert(
       fc.property(fc.integer({ min: 0, max: 10 ** 9 }), (us) => {
         const digits = String(us).padStart(7, '0');
         expect(duration(`${digits.slice(0, -6)}.${digits.slice(-6)}s`)).toBe(us);
@@ -118,8 +118,8 @@ describe('sizes and rates', () => {
     [3_000_000_000, '3GB'],
   ])('%d bytes are written as %s', (bytes, text) => expect(formatSize(bytes)).toBe(text));
 
-  it('any size and rate can be written and read back', () => {
-    fc.assert(
+  it('any size and rate can be written and read back', async () => {
+    await fc.assert(
       fc.property(fc.integer({ min: 0, max: 10 ** 15 }), (bytes) => {
         expect(read(formatSize(bytes))).toBe(bytes);
         expect(read(formatRate(bytes))).toBe(bytes);
@@ -151,11 +151,11 @@ describe('odds', () => {
     expect(odds(input)).toBe('out-of-range'),
   );
 
-  it('any ratio can be written and read back', () => {
+  it('any ratio can be written and read back', async () => {
     const ratio = fc
       .integer({ min: 1, max: 2 ** 32 })
       .chain((outOf) => fc.tuple(fc.integer({ min: 0, max: outOf }), fc.constant(outOf)));
-    fc.assert(
+    await fc.assert(
       fc.property(ratio, ([hits, outOf]) => {
         const read = parseOdds(formatOdds([hits, outOf]));
         if (!read.ok) throw new Error(read.problem.message);
@@ -164,8 +164,8 @@ describe('odds', () => {
     );
   });
 
-  it('a percentage and the corresponding decimal are the same odds', () => {
-    fc.assert(
+  it('a percentage and the corresponding decimal are the same odds', async () => {
+    await fc.assert(
       fc.property(fc.integer({ min: 0, max: 10_000 }), (hundredths) => {
         const digits = String(hundredths).padStart(5, '0');
         const percent = `${digits.slice(0, 3)}.${digits.slice(3)}%`;

@@ -1,5 +1,5 @@
 /** Whatever the strategy, the nemesis does only what the scenario allows. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import type { Outcome } from '../../../sim/engine/index.ts';
 import { alternativesOf } from '../../../sim/engine/search/strategies/fault-free.ts';
@@ -134,7 +134,7 @@ function mostDown({ record }: Outcome): number {
 
 test.each(strategies.map(({ name }) => name))('every fault of the strategy %s is permitted', (name) =>
   fc.assert(
-    fc.asyncProperty(nemeses, fc.nat(1000), async (nemesis, seed) => {
+    fc.property(nemeses, fc.nat(1000), async (nemesis, seed) => {
       const outcome = await runWith(nemesis, name === 'random' ? `${seed}` : `${seed}+${name}`);
       const wrong = outcome.record!.faults.flatMap((line) =>
         problemsOf(line, nemesis).map((problem) => ({ problem, ...line })),
@@ -149,7 +149,11 @@ test.each(strategies.map(({ name }) => name))('every fault of the strategy %s is
 test('the strategy few cuts single links only if the nemesis has bridges', async () => {
   const cutsWith = async (variant: string) => {
     const faults = [{ kind: 'partition', weight: 1, variants: [variant] } as const];
-    const nemesis: NemesisSpec = { ...fc.sample(nemeses, 1)[0]!, faults, targets: ['all'] };
+    const nemesis: NemesisSpec = {
+      ...(await fc.sample(nemeses, { numRuns: 1 }))[0]!,
+      faults,
+      targets: ['all'],
+    };
     const outcomes = await Promise.all([...'012345'].map((seed) => runWith(nemesis, `${seed}+few`)));
     return new Set(
       outcomes.flatMap(({ record }) => record!.faults.flatMap(({ fault }) => variantsOf(fault))),
@@ -161,7 +165,7 @@ test('the strategy few cuts single links only if the nemesis has bridges', async
 
 test('an exploration crashes only the servers that the nemesis may, and as it may', async () => {
   const nemesis: NemesisSpec = {
-    ...fc.sample(nemeses, 1)[0]!,
+    ...(await fc.sample(nemeses, { numRuns: 1 }))[0]!,
     faults: [{ kind: 'kill', weight: 1 }],
     targets: [['n2']],
     storage: ['keep'],

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { normalQuantile, Sampler } from '../../../sim/engine/world/distribution.ts';
 import type { Distribution } from '../../../sim/engine/world/spec.ts';
@@ -95,9 +95,9 @@ const bounded: fc.Arbitrary<Distribution & { minUs: number; maxUs: number }> = f
   })),
 );
 
-test('samples are integers within the bounds, and more bits give longer ones', () => {
+test('samples are integers within the bounds, and more bits give longer ones', async () => {
   const raws = fc.array(fc.integer({ min: 0, max: 2 ** 32 - 1 }), { minLength: 1, maxLength: 40 });
-  fc.assert(
+  await fc.assert(
     fc.property(bounded, raws, (distribution, drawn) => {
       const sampler = new Sampler(distribution);
       let lastUs = sampler.sample(0);

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { AtomicFile } from '../../../protocols/building-blocks/atomic-file.ts';
 import { isDiskError } from '../../../protocols/host.ts';
@@ -39,9 +39,9 @@ const lives = fc.array(
 
 test('an atomic file contains the old value or the new one after any crashes, errors and torn writes', async () => {
   await fc.assert(
-    fc.asyncProperty(lives, fc.infiniteStream(fc.nat(1 << 20)), async (lives, draws) => {
+    fc.property(lives, fc.iterator(fc.nat(1 << 20), { minLength: Infinity }), async (lives, draws) => {
       const disk = new FaultyDisk();
-      const draw = (limit: number) => draws.next().value % limit;
+      const draw = (limit: number) => draws.next().value! % limit;
       /** The value that was read last, and all that were written since. */
       let written: (string | null)[] = [null];
       /** The index of the last one that was acknowledged. */

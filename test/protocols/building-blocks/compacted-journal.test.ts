@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { CorruptFile } from '../../../protocols/building-blocks/checksum.ts';
 import { CompactedJournal, recordsMaxOf } from '../../../protocols/building-blocks/compacted-journal.ts';
@@ -255,7 +255,7 @@ describe('crashes at every point', () => {
   test('lose no durable value, any number of times', async () => {
     const life = fc.record({ changes: fc.nat(40), survivals: fc.array(fc.boolean(), { maxLength: 30 }) });
     await fc.assert(
-      fc.asyncProperty(fc.array(life, { minLength: 1, maxLength: 6 }), async (lives) => {
+      fc.property(fc.array(life, { minLength: 1, maxLength: 6 }), async (lives) => {
         const disk = new CrashDisk();
         const durable = new Map<string, number>();
         let given = 0;

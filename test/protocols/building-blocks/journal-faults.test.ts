@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { CorruptFile } from '../../../protocols/building-blocks/checksum.ts';
 import { Journal } from '../../../protocols/building-blocks/journal.ts';
@@ -180,10 +180,10 @@ async function live(disk: FaultyDisk, life: Life, expected: Expected, draw: (lim
 
 const property = (arbitrary: fc.Arbitrary<Life[]>, mayBeDamaged: boolean) =>
   fc.assert(
-    fc.asyncProperty(arbitrary, fc.infiniteStream(fc.nat(1 << 20)), async (lives, draws) => {
+    fc.property(arbitrary, fc.iterator(fc.nat(1 << 20), { minLength: Infinity }), async (lives, draws) => {
       const disk = new FaultyDisk();
       const expected = new Expected();
-      const draw = (limit: number) => draws.next().value % limit;
+      const draw = (limit: number) => draws.next().value! % limit;
       for (const life of [
         ...lives,
         { steps: [], operations: 1_000, failures: 0, storage: 'lose-all' as const },

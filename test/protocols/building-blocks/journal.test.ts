@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { CorruptFile } from '../../../protocols/building-blocks/checksum.ts';
 import { Journal, scan } from '../../../protocols/building-blocks/journal.ts';
@@ -146,10 +146,10 @@ describe('after a crash', () => {
       { weight: 2, arbitrary: fc.record({ sync: fc.boolean() }) },
     );
     await fc.assert(
-      fc.asyncProperty(
+      fc.property(
         fc.array(step, { maxLength: 24 }),
         fc.nat(30),
-        fc.infiniteStream(fc.boolean()),
+        fc.iterator(fc.boolean(), { minLength: Infinity }),
         async (steps, changes, fates) => {
           const disk = new CrashDisk(changes);
           const { journal } = await open(disk);
@@ -177,13 +177,13 @@ describe('after a crash', () => {
             contents.push(now);
           }
           await quiet();
-          disk.crash(() => fates.next().value);
+          disk.crash(() => fates.next().value!);
           const { texts } = await open(disk);
           const possible = contents.slice(durable);
           const common = possible.reduce((left, right) => left.slice(0, agreement(left, right)));
           expect(texts.slice(0, common.length)).toEqual(common);
           expect(possible.some((content) => agreement(content, texts) === texts.length)).toBe(true);
-          disk.crash(() => fates.next().value);
+          disk.crash(() => fates.next().value!);
           expect((await open(disk)).texts).toEqual(texts);
         },
       ),

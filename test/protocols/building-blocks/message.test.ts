@@ -1,5 +1,5 @@
 import { runInNewContext } from 'node:vm';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { copyMessage, MessageFreezer } from '../../../protocols/building-blocks/message.ts';
 
@@ -121,16 +121,16 @@ function changed(value: unknown, [key, ...path]: Path): unknown {
 }
 
 describe('the hash', () => {
-  test('is the same for a deep copy', () => {
-    fc.assert(
+  test('is the same for a deep copy', async () => {
+    await fc.assert(
       fc.property(message, (value) => {
         expect(freeze(structuredClone(value))).toEqual(freeze(value));
       }),
       { seed: 1, numRuns: 500 },
     );
   });
-  test('changes with any leaf', () => {
-    fc.assert(
+  test('changes with any leaf', async () => {
+    await fc.assert(
       fc.property(message, fc.nat(), (value, pick) => {
         const paths = leaves(value);
         fc.pre(paths.length > 0);
@@ -178,8 +178,8 @@ describe('bytes', () => {
 });
 
 describe('a copy', () => {
-  test('equals the message and has the same hash', () => {
-    fc.assert(
+  test('equals the message and has the same hash', async () => {
+    await fc.assert(
       fc.property(message, (value) => {
         freeze(value);
         const copy = copyMessage(value);

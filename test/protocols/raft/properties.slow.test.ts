@@ -1,5 +1,5 @@
 /** Raft as a property of fast-check, and what a failure shrinks to where one of its rules is broken. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { raft, raftWith } from '../../../protocols/raft/index.ts';
 import { assertHolds } from '../../../sim/testing/check.ts';

@@ -1,5 +1,5 @@
 /** Conflict resolutions: the laws that all of them obey, and their differences. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { hasSeen, joined, nothingSeen, withSeen } from '../../../protocols/replication/conflicts/context.ts';
 import type { Context, Resolution, State } from '../../../protocols/replication/conflicts/resolution.ts';
@@ -40,22 +40,22 @@ describe.each([
   const { merge } = resolution;
   const all = (states: readonly State[]) => states.reduce((left, right) => merge(left, right));
 
-  test('merge is commutative and idempotent: the order and number of merges do not matter', () => {
+  test('merge is commutative and idempotent: the order and number of merges do not matter', async () => {
     const shuffled = statesOf(resolution).chain((states) =>
       fc.tuple(
         fc.constant(states),
         fc.shuffledSubarray([...states, ...states], { minLength: states.length * 2 }),
       ),
     );
-    fc.assert(
+    await fc.assert(
       fc.property(shuffled, ([states, again]) => {
         expect(JSON.stringify(all(again))).toBe(JSON.stringify(all(states)));
       }),
     );
   });
 
-  test('merge is associative', () => {
-    fc.assert(
+  test('merge is associative', async () => {
+    await fc.assert(
       fc.property(statesOf(resolution), fc.nat(5), (states, cut) => {
         const [left, right] = [states.slice(0, cut), states.slice(cut)];
         if (left.length === 0 || right.length === 0) return;
@@ -97,11 +97,11 @@ describe('contexts: version vectors with exceptions (Malkhi & Terry 2005)', () =
     expect([1, 2, 3].map((count) => hasSeen(third, 'n1.1', count))).toEqual([false, false, true]);
     expect(withSeen(withSeen(third, 'n1.1', 1), 'n1.1', 2)).toEqual({ 'n1.1': [1, 3] });
   });
-  test('the union of two contexts has as few runs as possible', () => {
+  test('the union of two contexts has as few runs as possible', async () => {
     const runs = fc.uniqueArray(fc.integer({ min: 1, max: 30 }), { maxLength: 20 });
     const of = (counts: readonly number[]) =>
       counts.reduce((sum, count) => withSeen(sum, 'w', count), nothingSeen);
-    fc.assert(
+    await fc.assert(
       fc.property(runs, runs, (left, right) => {
         const both = joined(of(left), of(right));
         const all = new Set([...left, ...right]);

@@ -1,5 +1,5 @@
 /** Which servers form which group. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { firstPlacement, placed } from '../../../protocols/shards/layout.ts';
 
@@ -15,9 +15,9 @@ test('a server that replaces another one takes its place, and no other server ha
     expect([...servers].sort()).toEqual(['n2', 'n3', 'n4']);
 });
 
-test('every group has all of its servers, which are members, and no member is in two groups more than another', () => {
+test('every group has all of its servers, which are members, and no member is in two groups more than another', async () => {
   const members = fc.uniqueArray(fc.constantFrom(...six), { minLength: 1 });
-  fc.assert(
+  await fc.assert(
     fc.property(members, fc.array(members), fc.integer({ min: 1, max: 5 }), (first, later, groupCount) => {
       let placement = firstPlacement(first, { ...options, groups: groupCount });
       for (const next of later) placement = placed(placement, next, 3);

@@ -56,9 +56,8 @@ const sources: [what: string, task: () => unknown][] = [
   ['timers.promises.setTimeout', () => delay(1)],
 ];
 
-// Node 26 has it.
-const { Now = {} } = Reflect.get(globalThis, 'Temporal') ?? {};
-for (const name of Object.getOwnPropertyNames(Now)) sources.push([`Temporal.Now.${name}`, () => Now[name]()]);
+for (const name of Object.getOwnPropertyNames(Temporal.Now))
+  sources.push([`Temporal.Now.${name}`, () => Reflect.get(Temporal.Now, name)()]);
 
 test.each(sources)('%s is out of bounds in a quantum, and nowhere else', (what, task) => {
   const { guards, reports } = held();

@@ -3,6 +3,7 @@ import { fc, test } from '@fast-check/vitest';
 import { expect, onTestFinished } from 'vitest';
 import { simulate } from '../../../sim/testing/simulate/simulate.ts';
 import type { Sim } from '../../../sim/testing/simulate/types.ts';
+import { checkProperty } from '../../check-property.ts';
 import { Lab } from './lab.ts';
 import { Store } from './store.ts';
 
@@ -26,8 +27,8 @@ test.prop([lists], { numRuns: 20 })('a correct store passes test.prop', (values)
 
 test('a failure shrinks to the fewest values that still meet their fault', async () => {
   const lab = new Lab();
-  const { counterexample, errorInstance } = await fc.check(
-    fc.asyncProperty(lists, (values) => lab.simulate({}, writes(values, true))),
+  const { counterexample, errorInstance } = await checkProperty(
+    fc.property(lists, (values) => lab.simulate({}, writes(values, true))),
   );
   expect(counterexample![0]).toHaveLength(2);
   expect((errorInstance as Error).message).toMatch(/^expected .*sent .* earlier/s);
@@ -38,8 +39,8 @@ test('each call is one run, and one without a fault is discarded', async () => {
   const lab = new Lab();
   let runs = 0;
   const counted = (values: number[]) => (sim: Sim) => ++runs && writes(values, false)(sim);
-  const details = await fc.check(
-    fc.asyncProperty(lists, (values) => lab.simulate({}, counted(values))),
+  const details = await checkProperty(
+    fc.property(lists, (values) => lab.simulate({}, counted(values))),
     { numRuns: 20 },
   );
   expect(details).toMatchObject({ failed: false, numRuns: 20, numSkips: runs - 20 });
@@ -48,8 +49,8 @@ test('each call is one run, and one without a fault is discarded', async () => {
 
 test('a property in which no fault ever has an effect fails, and is not shrunk towards that', async () => {
   const lab = new Lab();
-  const property = fc.asyncProperty(lists, () => lab.simulate({}, () => {}));
-  const { errorInstance, numShrinks } = await fc.check(property);
+  const property = fc.property(lists, () => lab.simulate({}, () => {}));
+  const { errorInstance, numShrinks } = await checkProperty(property);
   expect([(errorInstance as Error).message, numShrinks]).toEqual([
     expect.stringContaining('none had an effect'),
     0,
@@ -58,8 +59,8 @@ test('a property in which no fault ever has an effect fails, and is not shrunk t
 
 test('with faults: [], nothing is discarded', async () => {
   const lab = new Lab();
-  const property = fc.asyncProperty(lists, (values) => lab.simulate({ faults: [] }, writes(values, true)));
-  expect(await fc.check(property, { numRuns: 10 })).toMatchObject({ failed: false, numSkips: 0 });
+  const property = fc.property(lists, (values) => lab.simulate({ faults: [] }, writes(values, true)));
+  expect(await checkProperty(property, { numRuns: 10 })).toMatchObject({ failed: false, numSkips: 0 });
 });
 
 test('a property warns of runs that have ended at a crash', async () => {
@@ -70,7 +71,7 @@ test('a property warns of runs that have ended at a crash', async () => {
     await app.put();
   };
   await fc.assert(
-    fc.asyncProperty(lists, () => lab.simulate({ faults: ['kill', 'packet'] }, body)),
+    fc.property(lists, () => lab.simulate({ faults: ['kill', 'packet'] }, body)),
     { numRuns: 30 },
   );
   expect(lab.warnings).toContainEqual(expect.stringContaining('app1 crashed during put'));
@@ -80,6 +81,6 @@ test('a property may abandon its call, as fast-check does when its time is up', 
   const calls: Promise<unknown>[] = [];
   onTestFinished(async () => void (await Promise.all(calls)));
   const abandon = async () => void calls.push(simulate({ faults: [] }, (sim) => sim.sleep('1s')));
-  await fc.assert(fc.asyncProperty(lists, abandon), { numRuns: 1 });
+  await fc.assert(fc.property(lists, abandon), { numRuns: 1 });
   expect(calls).toHaveLength(1);
 });

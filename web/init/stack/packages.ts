@@ -52,7 +52,7 @@ function packageFolders(): string[] {
 function patternOf(glob: string): RegExp {
   const wildcards: Readonly<Record<string, string>> = { '*': '[^/]*', '**': '.*' };
   const path = glob.replace(/^!?(\.\/)?|\/$/g, '');
-  return new RegExp(`^${path.replace(/\*\*|\W/g, (sign) => wildcards[sign] ?? `\\${sign}`)}$`);
+  return new RegExp(`^${path.replace(/\*\*|\W/g, (sign) => wildcards[sign] ?? RegExp.escape(sign))}$`);
 }
 
 /** @param isImported whether other packages depend on it */

@@ -3,7 +3,7 @@
  * the same experiment without the write. It performs no runs.
  */
 
-import { answerOf, groupBy, writtenBy } from '../../../plugin-api/engine.ts';
+import { answerOf, writtenBy } from '../../../plugin-api/engine.ts';
 import { replicaOf } from '../experiment.ts';
 import type { Call, Observed } from '../observation.ts';
 import { callsOf, hasSucceeded, isTurnedAway, statusOf } from '../observation.ts';
@@ -43,14 +43,14 @@ const isAnswered = (call: Call): boolean => !isTurnedAway(call) && call.operatio
 
 /** Groups the answered reads that are identical apart from the replica they went to. Each group is in the order of sending. */
 const readsAmong = (calls: readonly Call[]): Call[][] => [
-  ...groupBy(
+  ...Map.groupBy(
     calls.filter((call) => call.isRead && replicaOf(call.operation) !== undefined && isAnswered(call)),
     ({ operation: { client, title } }) => `${client} ${title}`,
   ).values(),
 ];
 
 const byReplica = (calls: readonly Call[]): Call[][] => [
-  ...groupBy(calls, ({ operation }) => replicaOf(operation)).values(),
+  ...Map.groupBy(calls, ({ operation }) => replicaOf(operation)).values(),
 ];
 
 function differences(left: Call, right: Call, declarations: Declarations): Disagreement[] {
@@ -90,7 +90,7 @@ function differingWords({ mismatch }: Disagreement): string[] {
  */
 function countExclusiveWords(calls: readonly Call[], field: FieldPath, declarations: Declarations): number {
   const countsIn = (call: Call) =>
-    groupBy(
+    Map.groupBy(
       leavesOf(answerIn(call, declarations)).flatMap(
         (leaf) => (`${leaf.field}` === `${field}` && wordsOf(leaf.value)) || [],
       ),
@@ -139,7 +139,7 @@ export function judgeAgreement(
   const usualReads = [...new Set([...known, ...controls])].flatMap(({ earlier, probes }) =>
     readsAmong([...earlier, ...probes]),
   );
-  const usual = groupBy(usualReads.flatMap(among), keyOf);
+  const usual = Map.groupBy(usualReads.flatMap(among), keyOf);
   const drifting = [
     ...(controls[0]?.probes ?? []).flatMap((_, at) => among(controls.map(({ probes }) => probes[at]!))),
     ...reads.flatMap(byReplica).flatMap(among),

@@ -12,7 +12,6 @@ import {
   causeOfKind,
   changedBy,
   deadlockCode,
-  groupBy,
   guessRoute,
   intersect,
   kindOfData,
@@ -109,7 +108,7 @@ export function diagnose(seen: Observed, { broken, places, entries }: Symptoms):
  * Turns the background activity into a `Call` for each webhook and each worker's job. Jobs have no route, and each read starts a new job.
  */
 function tasksIn(seen: Observed): Call[] {
-  const byTask = groupBy(seen.background, ({ task, host }) => (task.name === 'background' ? host : task));
+  const byTask = Map.groupBy(seen.background, ({ task, host }) => (task.name === 'background' ? host : task));
   const operation = { ...callsOf(seen)[0]!.operation, id: undefined };
   return [...byTask].flatMap(([key, all]) => {
     if (typeof key !== 'string')

@@ -3,7 +3,7 @@
  * or skip some. So an id may have any value, but things that have different ids one at a time must still have different ones.
  */
 
-import { addTo, distinctBy, groupBy } from '../../../plugin-api/engine.ts';
+import { addTo, distinctBy } from '../../../plugin-api/engine.ts';
 import type { Observed } from '../observation.ts';
 import { callsOf } from '../observation.ts';
 import { type FieldPath, leavesOf, type Mismatch, mapLeaves, scalarsIn, Varying } from './noise.ts';
@@ -178,7 +178,7 @@ function linkedFieldsIn(entries: readonly unknown[], excluded: ReadonlySet<unkno
       !excluded.has(value) &&
       !isTime(value),
   );
-  const linked = [...groupBy(candidates, ({ value }) => value).values()].flatMap((equal) =>
+  const linked = [...Map.groupBy(candidates, ({ value }) => value).values()].flatMap((equal) =>
     equal.filter((leaf) =>
       equal.some(({ row, field }) => row !== leaf.row && field.join() !== leaf.field.join()),
     ),

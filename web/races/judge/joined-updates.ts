@@ -1,4 +1,4 @@
-import { type Change, groupBy, isSql, propertiesOf } from '../../../plugin-api/engine.ts';
+import { type Change, isSql, propertiesOf } from '../../../plugin-api/engine.ts';
 import { qualifiedPlaceOf } from './result.ts';
 
 /** Joining takes quadratic time, so a table with more changed rows is left as it is. */
@@ -11,7 +11,7 @@ const joinedRowsMax = 200;
 export function withJoinedUpdates(changes: readonly Change[]): Change[] {
   const keyless = changes.filter((change) => isSql(change) && change.key === undefined);
   const replaced = new Map<Change, Change[]>();
-  for (const rows of groupBy(keyless, qualifiedPlaceOf).values()) {
+  for (const rows of Map.groupBy(keyless, qualifiedPlaceOf).values()) {
     if (rows.length > joinedRowsMax) continue;
     for (const removed of rows.filter(({ after }) => after === undefined)) {
       const [best, second] = rows

@@ -3,7 +3,7 @@
  * common (Plotkin, *A Note on Inductive Generalization*, 1970): JSON data in which some parts are `Varying`. Lists have no order.
  */
 
-import { addTo, groupBy, isMap, propertiesOf } from '../../../plugin-api/engine.ts';
+import { addTo, isMap, propertiesOf } from '../../../plugin-api/engine.ts';
 
 /** The fields that lead to a part of some data. `*` is any element of a list, or any field with a varying name. */
 export type FieldPath = readonly string[];
@@ -149,7 +149,7 @@ export function unmatched(
   templates: readonly unknown[],
   values: readonly unknown[],
 ): [template: number, value: number][] {
-  const equal = groupBy(values.keys(), (at) => JSON.stringify(values[at]));
+  const equal = Map.groupBy(values.keys(), (at) => JSON.stringify(values[at]));
   const open = [...templates.keys()].filter(
     (at) => equal.get(JSON.stringify(templates[at]))?.shift() === undefined,
   );

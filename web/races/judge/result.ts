@@ -4,7 +4,6 @@ import {
   type Access,
   type Change,
   type Consistency,
-  groupBy,
   isSql,
   kindOfData,
   propertiesOf,
@@ -97,7 +96,7 @@ export function resultLike(
  */
 export function groupedChanges(seen: Observed, { ignore }: Declarations): Map<string, Change[]> {
   const compared = seen.changes.filter((change) => entryOf(change, ignore) !== undefined);
-  return groupBy(compared, groupOf);
+  return Map.groupBy(compared, groupOf);
 }
 
 export const groupOf = (change: Change): string => (isNamed(change) ? change.store : change.place);

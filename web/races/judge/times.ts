@@ -4,7 +4,6 @@
  * value from comparison.
  */
 
-import { groupBy } from '../../../plugin-api/engine.ts';
 import type { Observed } from '../observation.ts';
 import { type FieldPath, leavesOf, type Mismatch, Varying } from './noise.ts';
 import type { ComparedResult } from './result.ts';
@@ -47,7 +46,7 @@ interface Distance {
 function distancesIn(result: ComparedResult, { periodUs: [fromUs] }: Observed): Map<string, Distance[]> {
   const all = leavesOf(result).map((leaf) => ({ ...leaf, ms: timeOf(leaf.value) - fromUs / 1000 }));
   const sorted = all.filter(({ ms }) => !Number.isNaN(ms)).sort((left, right) => left.ms - right.ms);
-  return groupBy(sorted, ({ field }) => field.join());
+  return Map.groupBy(sorted, ({ field }) => field.join());
 }
 
 const durationMsOf = ({ periodUs: [fromUs, toUs] }: Observed): number => (toUs - fromUs) / 1000;

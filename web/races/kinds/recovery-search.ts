@@ -3,7 +3,7 @@
  * one at each step of the recovery, and finally tries faults with two requests.
  */
 
-import { type Cause, distinctBy, groupBy, routeText } from '../../../plugin-api/engine.ts';
+import { type Cause, distinctBy, routeText } from '../../../plugin-api/engine.ts';
 import type { EndState, EndStateTable, StepFault } from '../../end-states.ts';
 import { endVerdicts, passes, stepFaultsText } from '../../end-states.ts';
 import type { ClientMove } from '../experiment.ts';
@@ -138,7 +138,7 @@ export class RecoverySearch {
 
   async #breakWork(): Promise<void> {
     const { plain, usual } = this.#reference;
-    const changes = groupBy(
+    const changes = Map.groupBy(
       this.#stepsOf(usual).filter((step) => step.changes),
       nameKeyOf,
     );

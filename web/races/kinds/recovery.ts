@@ -6,7 +6,6 @@
 import { z } from 'zod';
 import {
   distinctBy,
-  groupBy,
   type Interruption,
   map,
   nameOf,
@@ -124,7 +123,7 @@ function propose(survey: SurveyResult): Proposal[] {
     moves.signatureOf(round[0]!),
     courseOf({ call: situations[0]!.call, appended: [] }),
   ]);
-  return [...groupBy(works, ({ round }) => round[0]!.f).values()].flatMap((alike) => {
+  return [...Map.groupBy(works, ({ round }) => round[0]!.f).values()].flatMap((alike) => {
     const [first, ...others] = alike as [Meeting, ...Meeting[]];
     const variants = moves.withOtherValues(first.round[0]!);
     const isVariant = ({ state, round }: Meeting) =>

@@ -8,7 +8,6 @@ import {
   type Cause,
   causeOfKind,
   distinctBy,
-  groupBy,
   isSql,
   kindOfData,
   roughly,
@@ -52,7 +51,7 @@ const sizes = { small: 3, cold: 12 };
  */
 function repeatedLoads(calls: readonly Call[], hit: Call): Access[][] {
   const misses = calls.flatMap((call) => loadsBeyond(call, hit));
-  const groups = groupBy(misses, (load) => `${load.host} ${kindOfLoad(load)}`);
+  const groups = Map.groupBy(misses, (load) => `${load.host} ${kindOfLoad(load)}`);
   return [...groups.values()].filter((loads) => new Set(loads.map(({ task }) => task.operation)).size > 1);
 }
 
@@ -113,7 +112,7 @@ function propose({ profiler, moves }: SurveyResult): Proposal[] {
     ({ situations: [first], repeated, mayUseMemory }) =>
       repeated && ((hasSource && mayUseMemory) || loadsBeyond(first!.call, repeated).length > 0),
   );
-  const groups = groupBy(
+  const groups = Map.groupBy(
     distinctBy(cached, ({ situations }) => moves.signatureOf(situations[0]!.call.operation)),
     ({ situations }) => JSON.stringify(stateOf(situations[0]!)),
   );

@@ -90,7 +90,7 @@ export class DirectedWorld {
       run.world.programs.accesses.subscribe((access) => this.#sinceSaved?.push(access));
       watch(run);
     });
-    this.#outcome
+    void this.#outcome
       .then(
         (outcome) => new WorldEnded(outcome),
         (error) => error,

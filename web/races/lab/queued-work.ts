@@ -5,7 +5,6 @@ import {
   type Change,
   changedBy,
   distinctBy,
-  groupBy,
   kindOfData,
   type Run,
 } from '../../../plugin-api/engine.ts';
@@ -48,7 +47,7 @@ export async function awaitQueuedWork(
     const changes = (await bench.changes()).filter(
       (each) => counts(each.place) && !isChangeIgnored(each, ignore),
     );
-    const contents = [...groupBy(changes, ({ place }) => place)].map(
+    const contents = [...Map.groupBy(changes, ({ place }) => place)].map(
       ([place, all]) => [place, withoutTimes(all.map((each) => sidesOf(each, ignore)))] as const,
     );
     return new Map(contents);

@@ -1,7 +1,6 @@
 /** Watches how a system copes with many requests at once: whether they get stuck, and whether its pools have run out. */
 
 import {
-  groupBy,
   poolDeadlockIn,
   propertiesOf,
   type Run,
@@ -67,7 +66,7 @@ export function hasSpareConnections({ world, scenario }: Run, calls: readonly Ca
     .flatMap(({ database }) => database?.connections() ?? []);
   return (
     hosts.length === calls.length &&
-    [...groupBy(hosts, (host) => host)].every(
+    [...Map.groupBy(hosts, (host) => host)].every(
       ([host, { length }]) => connections.filter(({ client }) => client === host).length >= length,
     )
   );

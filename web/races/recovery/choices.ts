@@ -3,14 +3,7 @@
  * Gunawi et al., *FATE and DESTINI*, NSDI 2011, §5, and Meiklejohn et al., *Service-Level Fault Injection Testing*, SoCC 2021, §4).
  */
 
-import {
-  distinctBy,
-  groupBy,
-  type Interruption,
-  isSql,
-  type Machines,
-  maxBy,
-} from '../../../plugin-api/engine.ts';
+import { distinctBy, type Interruption, isSql, type Machines, maxBy } from '../../../plugin-api/engine.ts';
 import type { StepFault } from '../../end-states.ts';
 import type { WorkStep } from './steps.ts';
 import { changedIn, isActivity, isInBackground, isVisible, nameKeyOf, stepNameOf } from './steps.ts';
@@ -106,7 +99,7 @@ export function faultsFor(
   steps: readonly WorkStep[],
   permissions: FaultScope,
 ): StepFault[] {
-  const byName = groupBy(steps, nameKeyOf);
+  const byName = Map.groupBy(steps, nameKeyOf);
   const faults = chosen.flatMap((step, at) => {
     const { caller, callee, access, changes } = step;
     const isRead = access !== undefined && !changes;
@@ -162,7 +155,7 @@ export function likeliestFirst(
 export function idleFaultsFor({ connections, steps }: FollowedWork, { allowed }: FaultScope): StepFault[] {
   const mayReset = ({ host, server }: WorkStep) =>
     [host, server].some((end) => allowed(end).includes('disconnect'));
-  const resets = [...groupBy(connections.filter(mayReset), nameKeyOf).values()].flatMap((alike) =>
+  const resets = [...Map.groupBy(connections.filter(mayReset), nameKeyOf).values()].flatMap((alike) =>
     alike.map(
       ({ caller, callee, step }, at): StepFault => ({
         by: 'reset',
@@ -202,12 +195,12 @@ export function addedSteps(
   usual: readonly WorkStep[],
   later: readonly WorkStep[],
 ): WorkStep[] {
-  const [now, before] = [work, usual].map((steps) => groupBy(steps, ({ signature }) => signature));
+  const [now, before] = [work, usual].map((steps) => Map.groupBy(steps, ({ signature }) => signature));
   const surplusOf = (signature: string) =>
     (now!.get(signature)?.length ?? 0) - (before!.get(signature)?.length ?? 0);
   const ofWork = later.filter(({ signature }) => now!.has(signature));
   const lastAdded = ofWork.findLastIndex((step) => isActivity(step) && surplusOf(step.signature) > 0);
-  const added = [...groupBy(ofWork, ({ signature }) => signature)].flatMap(([signature, alike]) => {
+  const added = [...Map.groupBy(ofWork, ({ signature }) => signature)].flatMap(([signature, alike]) => {
     const { kind, changes } = alike[0]!;
     return changes
       ? alike.slice(0, statusesMax).filter((step) => ofWork.indexOf(step) <= lastAdded)

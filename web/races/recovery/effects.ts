@@ -1,6 +1,6 @@
 /** Takes the changes in stores apart into *effects*: one for each row, call, key, and element of a collection. */
 
-import { type Change, groupBy, isSql, propertiesOf } from '../../../plugin-api/engine.ts';
+import { type Change, isSql, propertiesOf } from '../../../plugin-api/engine.ts';
 import type { ShownEffect } from '../../end-states.ts';
 import { isFields } from '../judge/noise.ts';
 import { answerIn, isPlainText, qualifiedPlaceOf, sidesOf } from '../judge/result.ts';
@@ -161,4 +161,4 @@ function changedFields(before: readonly Field[], after: readonly Field[]): Field
 
 /** The effects of each owner, without those that have none. */
 export const byOwner = (effects: readonly WorkEffect[]): WorkEffect[][] =>
-  [...groupBy(effects, ({ owner }) => owner).values()].filter(([first]) => first!.owner);
+  [...Map.groupBy(effects, ({ owner }) => owner).values()].filter(([first]) => first!.owner);

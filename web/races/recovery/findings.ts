@@ -3,7 +3,6 @@
 import {
   type Cause,
   distinctBy,
-  groupBy,
   hashText,
   maxBy,
   type Route,
@@ -147,11 +146,11 @@ function differencesOf(
     return `${place} lacks ${gone.length} of its ${all.length} changes${marks.length > 0 ? ` (${texts.join(', ')})` : ''}`;
   };
   const differences = [
-    ...[...groupBy(surplus, effectKeyOf).values()].map((alike) => ({
+    ...[...Map.groupBy(surplus, effectKeyOf).values()].map((alike) => ({
       place: alike[0]!.place,
       text: surplusText(alike),
     })),
-    ...[...groupBy(missing, ({ place }) => place)].map(([place, gone]) => ({
+    ...[...Map.groupBy(missing, ({ place }) => place)].map(([place, gone]) => ({
       place,
       text: missingText(place, gone),
     })),
@@ -168,7 +167,7 @@ function accountOf(ending: WorkEnding, textOf: (field: Field, usual?: Field) => 
   const order = [...(verdict === 'repeated' ? telling : []), ...usual.effects, ...state.effects].map(
     ({ place }) => place,
   );
-  const byPlace = groupBy(differencesOf(ending, textOf).differences, ({ place }) => place);
+  const byPlace = Map.groupBy(differencesOf(ending, textOf).differences, ({ place }) => place);
   const groups = distinctBy(order).map((place) => byPlace.get(place)?.map(({ text }) => text) ?? []);
   return [
     ...groups.flatMap((texts) => texts.slice(0, 1)),
@@ -239,7 +238,7 @@ export function endStateOf(
   verdict: EndVerdict,
   faults: readonly StepFault[],
 ): EndState {
-  const groups = groupBy(effects, ownedKeyOf);
+  const groups = Map.groupBy(effects, ownedKeyOf);
   const shown = [...groups.values()].map((alike): ShownEffect => {
     const { place, noun, change, owner, fields } = alike[0]!;
     const texts = Object.fromEntries(

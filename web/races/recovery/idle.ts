@@ -1,6 +1,6 @@
 /** Observes a system that gets no requests, to learn its normal background activity, its queues, and which data belongs to libraries. */
 
-import { type CallingLine, type Change, distinctBy, groupBy } from '../../../plugin-api/engine.ts';
+import { type CallingLine, type Change, distinctBy } from '../../../plugin-api/engine.ts';
 import { type ClientMove, type Experiment, sequenceOf, unscheduled } from '../experiment.ts';
 import type { Lab } from '../lab/lab.ts';
 import { withValues } from '../moves.ts';
@@ -79,7 +79,7 @@ export class KnownLibraries {
 }
 
 export function idleSystemOf({ steps, changes }: Pick<WorkSoFar, 'steps' | 'changes'>): IdleSystem {
-  const groups = [...groupBy(steps, ({ signature }) => signature).values()];
+  const groups = [...Map.groupBy(steps, ({ signature }) => signature).values()];
   const asked = groups.flatMap((group) =>
     group.filter(({ access }) => access?.remote?.callers).slice(0, askedMax),
   );

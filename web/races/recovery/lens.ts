@@ -3,14 +3,7 @@
  * of end states happens here, and `omissions` lists what was left out.
  */
 
-import {
-  type Change,
-  distinctBy,
-  groupBy,
-  intersect,
-  isSql,
-  propertiesOf,
-} from '../../../plugin-api/engine.ts';
+import { type Change, distinctBy, intersect, isSql, propertiesOf } from '../../../plugin-api/engine.ts';
 import { hiddenValue, noSuccess, success } from '../../end-states.ts';
 import { expiresSoon } from '../judge/bookkeeping.ts';
 import type { OtherRequests } from '../judge/difference.ts';
@@ -387,7 +380,7 @@ export class Lens {
         ? effectKeyOf({ ...raw[at]!, fields: fields.filter(({ name }) => name !== 'id') })
         : at;
     };
-    return [...groupBy(effects.keys(), identityOf).values()].map(([first, copy]) => {
+    return [...Map.groupBy(effects.keys(), identityOf).values()].map(([first, copy]) => {
       if (copy !== undefined) this.omit('copies', effects[copy]!.place);
       return effects[first!]!;
     });
@@ -456,7 +449,7 @@ function resourceOf({ noun, source }: WorkEffect): string | undefined {
 
 /** Of different PUTs and DELETEs for one address, the last decides what remains there. So that one is marked, with all its copies. */
 function withLastWrites(effects: readonly WorkEffect[]): WorkEffect[] {
-  const byResource = groupBy(effects.filter(resourceOf), resourceOf);
+  const byResource = Map.groupBy(effects.filter(resourceOf), resourceOf);
   return effects.map((effect) => {
     const calls = byResource.get(resourceOf(effect))?.map(effectKeyOf) ?? [];
     const isLast = new Set(calls).size > 1 && calls.at(-1) === effectKeyOf(effect);

@@ -3,7 +3,7 @@
  * The new rows in the first table that it adds to are the *owners* of all effects that contain their ids.
  */
 
-import { groupBy, propertiesOf } from '../../../plugin-api/engine.ts';
+import { propertiesOf } from '../../../plugin-api/engine.ts';
 import type { WorkEffect } from './effects.ts';
 import { effectKeyOf } from './effects.ts';
 
@@ -41,7 +41,7 @@ export function withOwners(
     return words.map((word) => ids.indexOf(word)).find((root) => root >= 0);
   };
   const owned = masked.map((effect, at) => ({ ...effect, owner: rootOf(raw[at]!, at) }));
-  const groups = groupBy(owned, ({ owner }) => owner);
+  const groups = Map.groupBy(owned, ({ owner }) => owner);
   // A text that is equal for owners with the same effects.
   const groupKeyOf = (owner: number) => groups.get(owner)!.map(effectKeyOf).sort().join();
   const owners = [...groups.keys()].filter((owner) => owner !== undefined);

@@ -3,7 +3,7 @@
  * work with faults, and judges the end state against the usual one.
  */
 
-import { answerOf, type Change, distinctBy, getOrCreate, groupBy } from '../../../plugin-api/engine.ts';
+import { answerOf, type Change, distinctBy, getOrCreate } from '../../../plugin-api/engine.ts';
 import { noSuccess, passes } from '../../end-states.ts';
 import type { ClientMove } from '../experiment.ts';
 import { unscheduled } from '../experiment.ts';
@@ -520,7 +520,7 @@ export class ReferenceRuns {
 
   /** For how long some work has gone on after its faults. */
   activeUsOf(work: FollowedWork): number {
-    const groups = groupBy(this.workIn(work).filter(isActivity), ({ signature }) => signature);
+    const groups = Map.groupBy(this.workIn(work).filter(isActivity), ({ signature }) => signature);
     const lastSteps = [...groups.values()].map(
       (alike) => (this.#isIgnored(alike[0]!) ? alike.slice(0, ignoredRepetitionsMax) : alike).at(-1)!,
     );

@@ -1,6 +1,6 @@
 /** Chooses the steps with which a report explains an end state, and marks those that are to blame. None of this affects a verdict. */
 
-import { groupBy, intersect } from '../../../plugin-api/engine.ts';
+import { intersect } from '../../../plugin-api/engine.ts';
 import { type EndStateEvidence, hiddenValue } from '../../end-states.ts';
 import { scalarsIn } from '../judge/noise.ts';
 import { parsed } from '../judge/result.ts';
@@ -70,7 +70,7 @@ export function timelineOf(
     const isNearFault = isAfterFault(step) || step.caller === first?.fault.caller;
     return (verdict === 'lost' || verdict === 'endless') && isNearFault;
   };
-  const usualByName = groupBy(application.usual.filter(isActivity), nameKeyOf);
+  const usualByName = Map.groupBy(application.usual.filter(isActivity), nameKeyOf);
   const roleOf = (step: WorkStep, at: number): ShownStep['role'] => {
     if (step === loss?.step) return loss.role;
     if (at > 0 && step.signature === loopStepIn(recurring)?.signature) return 'retried';
@@ -80,10 +80,10 @@ export function timelineOf(
     return isHit(step) ? 'hit' : undefined;
   };
   const shown = steps.filter((step) => step.access && (isHit(step) || isTelling(step)));
-  const marked = [...groupBy(shown, nameKeyOf).values()].flatMap((alike) =>
+  const marked = [...Map.groupBy(shown, nameKeyOf).values()].flatMap((alike) =>
     alike.map((step, at) => ({ step, role: roleOf(step, at) })),
   );
-  const groups = groupBy(
+  const groups = Map.groupBy(
     marked,
     ({ step, role }) => `${step.signature} ${role === 'repeated' || step === loss?.step}`,
   );

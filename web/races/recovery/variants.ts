@@ -3,7 +3,7 @@
  * has its own normal end state, and so gets its own table of end states.
  */
 
-import { groupBy, isSql } from '../../../plugin-api/engine.ts';
+import { isSql } from '../../../plugin-api/engine.ts';
 import type { ClientMove } from '../experiment.ts';
 import { scalarsIn } from '../judge/noise.ts';
 import type { MoveSequence, Moves } from '../moves.ts';
@@ -26,7 +26,7 @@ export function variantKeyOf(steps: readonly WorkStep[], moves: readonly ClientM
     values.reduce((rest, value) => rest.replaceAll(value, ''), step.replace(/[\w-]*….*/, ''));
   const nameOf = ({ caller, callee, step, access }: WorkStep) =>
     `${caller} ${callee} ${isSql(access!) ? step : general(step)}`;
-  return [...groupBy(steps, nameOf)]
+  return [...Map.groupBy(steps, nameOf)]
     .map(([name, { length }]) => `${name} ${length > 1}`)
     .sort()
     .join();
@@ -55,7 +55,7 @@ export function variantNameOf(
       values[name] === usualValues[name] ? [] : `${name} ${JSON.stringify(values[name])}`,
     );
   const [before, usuallyBefore] = [walk, plainest.walk].map((all) =>
-    [...groupBy(all.slice(0, -1), ({ f }) => f)]
+    [...Map.groupBy(all.slice(0, -1), ({ f }) => f)]
       .map(([f, { length }]) => (length > 1 ? `${length} × ${f}` : f))
       .join(', '),
   );

@@ -1,6 +1,5 @@
 /** Judges an end state by what the same work does without a fault. Everything here is a function of plain data. */
 
-import { groupBy } from '../../../plugin-api/engine.ts';
 import type { EndVerdict } from '../../end-states.ts';
 import { noSuccess, success } from '../../end-states.ts';
 import type { WorkEffect } from './effects.ts';
@@ -63,8 +62,8 @@ function repeatedIn(
   pieces: number,
 ): WorkEffect[] {
   const mostPerOwner = (alike: readonly WorkEffect[]) =>
-    Math.max(0, ...[...groupBy(alike, ({ owner }) => owner).values()].map(({ length }) => length));
-  return [...groupBy(effects, effectKeyOf)].flatMap(([key, alike]) => {
+    Math.max(0, ...[...Map.groupBy(alike, ({ owner }) => owner).values()].map(({ length }) => length));
+  return [...Map.groupBy(effects, effectKeyOf)].flatMap(([key, alike]) => {
     const [effect, normal] = [alike[0]!, usual.filter((other) => effectKeyOf(other) === key)];
     const isRepeated =
       normal.length > 0

@@ -4,7 +4,6 @@ import {
   changedBy,
   distinctBy,
   entriesOf,
-  groupBy,
   guessRoute,
   intersect,
   isSql,
@@ -526,7 +525,7 @@ export class Profiler {
     const loading = reads.filter(({ situations }) => situations[0]!.call.readWriteSet.length > 0);
     for (const read of reads.filter((other) => !loading.includes(other)))
       read.repeated = read.situations[0]!.call;
-    for (const group of groupBy(loading, ({ situations }) =>
+    for (const group of Map.groupBy(loading, ({ situations }) =>
       JSON.stringify(stateOf(situations[0]!)),
     ).values()) {
       const round = group.flatMap(({ situations: [first] }, at) =>

@@ -4,7 +4,7 @@
  * and that no write is seen to add a row of its own beside a sampled one.
  */
 
-import { type Access, addTo, changedBy, getOrCreate, groupBy, isSql } from '../../../plugin-api/engine.ts';
+import { type Access, addTo, changedBy, getOrCreate, isSql } from '../../../plugin-api/engine.ts';
 import type { Call, Observed } from '../observation.ts';
 import { behaviourOf, hasSucceeded, statusOf } from '../observation.ts';
 
@@ -70,7 +70,7 @@ export function sampledBetween(first: Observed, second: Observed): string[] {
     return call && other && statusOf(call) === statusOf(other) ? [[call, other]] : [];
   });
   const sporadic = pairs.flatMap((pair) => sporadicIn(pair.map(additionsOf)));
-  const alike = [...groupBy(pairs.flat(), (call) => behaviourBeside(sporadic, call)).values()];
+  const alike = [...Map.groupBy(pairs.flat(), (call) => behaviourBeside(sporadic, call)).values()];
   const isRegular = (table: string) =>
     alike.some((calls) => calls.length > 1 && calls.every((call) => additionsOf(call).includes(table)));
   return sporadic.filter((table) => !isRegular(table));

@@ -1,7 +1,7 @@
 /** The requests of a workload function, as the race finder repeats them. */
 
 import { join } from 'node:path';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import type { ScenarioValue } from '../../../sim/main.ts';
 import { requests } from '../../../test/http/awkward-requests.ts';
@@ -12,7 +12,7 @@ import { check } from '../../../test/results.ts';
 test('the server gets exactly the bytes that the workload has sent, also in serial runs and in both directions', async () => {
   const count = repetitions(60);
   const folder = projectOf({
-    'requests.json': fc.sample(requests, count),
+    'requests.json': await fc.sample(requests, { numRuns: count }),
     // Experiments repeat requests without the function, so the server itself checks that it knows each of them.
     'server.mjs': `
       import { createServer } from 'node:http';

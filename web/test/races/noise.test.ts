@@ -1,5 +1,5 @@
 /** What two runs of one order teach about noise. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { generalized, hasSteadyStep, mismatches } from '../../races/judge/noise.ts';
 
@@ -46,7 +46,7 @@ test('a wider element of a template leaves a narrower one its only partner', () 
   ).toEqual([]);
 });
 
-test('a template admits all values that it was made from', () => {
+test('a template admits all values that it was made from', async () => {
   const { data } = fc.letrec((tie) => ({
     data: fc.oneof(
       { maxDepth: 3 },
@@ -55,7 +55,7 @@ test('a template admits all values that it was made from', () => {
       fc.dictionary(fc.constantFrom('x', 'y', 'z'), tie('data')),
     ),
   }));
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(data, { minLength: 2, maxLength: 4 }), (values) => {
       const template = values.reduce(generalized);
       expect(values.flatMap((value) => mismatches(template, value))).toEqual([]);

@@ -1,6 +1,6 @@
 /** Checks that the judge goes by evidence, and not by the names of fields or the look of values. */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import type { Change } from '../../../sim/engine/world/programs/store.ts';
 import { repetitions } from '../../../test/release.ts';
@@ -66,7 +66,7 @@ export const describeRewritings = (cases: readonly JudgedCase[]) =>
     async function holdsFor(rewritings: fc.Arbitrary<Rewriting>): Promise<void> {
       for (const [title, collision, serial, verdict, circumstances] of cases)
         await fc.assert(
-          fc.asyncProperty(rewritings, async (rewriting) => {
+          fc.property(rewritings, async (rewriting) => {
             const behave: SerialBehaviour = (...run) => rewritten(serial(...run), rewriting);
             expect(await verdictOf(rewritten(collision, rewriting), behave, circumstances), title).toBe(
               verdict,

@@ -2,7 +2,6 @@
  * Acknowledged writes that copies lack although they agree. Nobody says where a system keeps what clients write, so that is taken from
  * where their values have shown up. Nor is it known how conflicts are resolved, so a write is only lost if no other one can have won.
  */
-import { groupBy } from '../../collections.ts';
 import type { History, Operation } from '../../history.ts';
 import { canonical, isMap, isObject, same, show } from '../../plain.ts';
 import { type AgreedField, isPresent, namesKey } from './copies.ts';
@@ -27,7 +26,7 @@ export function lostWriteIn(fields: readonly AgreedField[], history: History): L
   const updates = history.filter(({ f, type }) => type !== 'fail' && !reads.includes(f));
   if (updates.some(({ f, key }) => key === undefined && ![...assignments, ...additions].includes(f)))
     return undefined;
-  const keys = [...groupBy(updates, (update) => update.key)].flatMap(([key, writes]) => {
+  const keys = [...Map.groupBy(updates, (update) => update.key)].flatMap(([key, writes]) => {
     const areAll = (kinds: readonly string[]) =>
       writes.every(({ f, value }) => kinds.includes(f) && isPresent(value));
     const judge = areAll(assignments) ? lostAssignment : areAll(additions) ? lostAddition : undefined;

@@ -6,7 +6,7 @@
  * A put of unknown outcome took effect if its value was taken. Otherwise it may be ignored, since a value can be left
  * out together with its take.
  */
-import { getOrCreate, groupBy } from '../../collections.ts';
+import { getOrCreate } from '../../collections.ts';
 import { endOf, type Operation } from '../../history.ts';
 import { canonical } from '../../plain.ts';
 import { calledAt, named } from '../../wording.ts';
@@ -66,7 +66,7 @@ export function containerEngine(model: string, put: string, fits: Fits): Lineari
 
 /** Values can be left out, with all operations on them, as long as the rest is impossible. */
 function contradiction(history: readonly Operation[], put: string, fits: Fits): EngineDecision {
-  const groups = groupBy(history, (operation) => {
+  const groups = Map.groupBy(history, (operation) => {
     const { f, type, value, output } = operation;
     if (f === put) return canonical(value);
     return type === 'ok' && !isEmpty(operation) ? canonical(output) : operation;

@@ -1,5 +1,4 @@
 /** The log events and facts of a slice. A protocol logs its decisions, and nothing tells which of them was wrong. */
-import { groupBy } from '../../../check/collections.ts';
 import type { TraceEventOf } from '../../world/events.ts';
 import { deedKey } from '../../world/machines/code-lines.ts';
 import {
@@ -39,7 +38,7 @@ export const logsDecision = ({ notes }: Turn, topic: Topic): boolean =>
 
 /** For each note, the last one of its kind on its machine. */
 function predecessorsOf(notes: readonly ProgramNote[]): Map<ProgramNote, ProgramNote | undefined> {
-  const kinds = [...groupBy(notes, kindOf).values()];
+  const kinds = [...Map.groupBy(notes, kindOf).values()];
   return new Map(kinds.flatMap((alike) => alike.map((note, at) => [note, alike[at - 1]] as const)));
 }
 
@@ -82,7 +81,7 @@ export function startAtNotes(
       !saysNothing(note),
   );
   const guesses = new Map<ProgramNote, number>();
-  for (const alike of groupBy(notes, (note) => `${nameOf(note)} ${raisedBy(note)}`).values()) {
+  for (const alike of Map.groupBy(notes, (note) => `${nameOf(note)} ${raisedBy(note)}`).values()) {
     for (const note of alike) {
       const isDecision = note.type === 'log' || raisedBy(note) !== undefined;
       // The last one, and those in the epoch of the violation, count as if they were much rarer.
@@ -99,7 +98,7 @@ export function startAtNotes(
     }
   }
   // A warning is worth most when it is new, and is no less rare if several machines print it.
-  for (const alike of groupBy(notes.filter(isAlarm), nameOf).values()) {
+  for (const alike of Map.groupBy(notes.filter(isAlarm), nameOf).values()) {
     const first = alike[0]!;
     const times = alike.filter(({ host }) => host === first.host).length;
     guesses.set(first, Math.min(guesses.get(first)!, weights.suspect + commonness(times)));
@@ -115,7 +114,7 @@ export function noteParts(
   { scene, turns, topic, gists }: ReadableRun,
 ): Part[] {
   const all = turns.all.flatMap(({ notes }) => notes);
-  const kinds = groupBy(all, kindOf);
+  const kinds = Map.groupBy(all, kindOf);
   const predecessors = predecessorsOf(all);
   const lastStates = new Map(all.filter(isStanding).map((note) => [note.host, note]));
   const stalled = scene.options.isMissing === true ? favouredServers(new Set(lastStates.keys()), scene) : [];

@@ -1,6 +1,5 @@
 /** Programs that expose nothing often tell what has gone wrong in an error, such as "no such table", which their clients then get over. */
 
-import { groupBy } from '../../../check/collections.ts';
 import { isMap } from '../../../check/plain.ts';
 import { errorFields } from '../notes.ts';
 import { isBlank, textOf } from '../values.ts';
@@ -24,7 +23,7 @@ export function startAtErrorAnswers(distances: Distances, { scene, turns }: Read
       !scene.servers.has(message.end.to) &&
       errorIn(message) !== undefined,
   );
-  const rarestFirst = [...groupBy(answers, errorIn).values()]
+  const rarestFirst = [...Map.groupBy(answers, errorIn).values()]
     .filter((alike) => alike.length <= timesMax)
     .sort((left, right) => left.length - right.length);
   const firsts = rarestFirst.flatMap((alike) => alike.find(({ sent }) => sent.atUs >= firstUs) ?? []);

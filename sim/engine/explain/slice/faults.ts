@@ -1,4 +1,3 @@
-import { groupBy } from '../../../check/collections.ts';
 import { isFinalFault } from '../../run/phases/final-faults.ts';
 import { writtenBackUntilUs } from '../../world/disk/write-back.ts';
 import type { TraceEvent } from '../../world/events.ts';
@@ -164,7 +163,7 @@ function erasures({ scene, faults }: ReadableRun): TracedFault[] {
   const firstUs = Math.min(...evidence.map(({ callUs = seenUs }) => callUs), ...(about.sinceUs ?? []));
   const hasLostData = ({ begin }: TracedFault) =>
     begin.type === 'kill' && (begin.storage === 'wipe' || begin.changesLost > 0);
-  const deaths = groupBy(faults.filter(isDeath), ({ begin }) => begin.host ?? '');
+  const deaths = Map.groupBy(faults.filter(isDeath), ({ begin }) => begin.host ?? '');
   return [...deaths].flatMap(([host, all]) => {
     const amid = all.filter(({ begin, end }) => begin.atUs > firstUs && end !== undefined);
     // A violation may not say since when a machine should have had what it lacks.

@@ -2,7 +2,6 @@
  * In a stall, one server may try the same thing again and again, such as to be elected, while others have stopped trying although they
  * could succeed. These still answer, so they are not silent.
  */
-import { groupBy } from '../../../check/collections.ts';
 import { isSignal } from '../socket-messages.ts';
 import { endOfScene, type Part, stepPart } from './part.ts';
 import type { ReadableRun } from './reading.ts';
@@ -26,8 +25,8 @@ export function gaveUpParts(stops: readonly Stoppage[], reading: ReadableRun): P
       round.length > 0 && !isCopy && !isSignal(end) && up.includes(end.from) && up.includes(end.to),
   );
   const place = endOfScene(scene);
-  const parts = [...groupBy(requests, ({ end }) => end.message).values()].flatMap((ofKind) => {
-    const bySender = [...groupBy(ofKind, ({ end }) => end.from).values()];
+  const parts = [...Map.groupBy(requests, ({ end }) => end.message).values()].flatMap((ofKind) => {
+    const bySender = [...Map.groupBy(ofKind, ({ end }) => end.from).values()];
     const hasStopped = (sent: readonly TracedMessage[], pauseUs: number) =>
       sent.at(-1)!.sent.atUs + pauseUs < scene.seenUs;
     const trying = bySender.find((sent) => isTurnedDown(sent) && !hasStopped(sent, pauseAfter(sent)));

@@ -1,5 +1,4 @@
 /** What a slice leaves out. With this, a reader can tell a message that was never sent from one that is merely not shown. */
-import { groupBy } from '../../../check/collections.ts';
 import type { CounterexampleStep } from '../candidates.ts';
 import { isSignal } from '../socket-messages.ts';
 import type { ReadableRun } from './reading.ts';
@@ -31,7 +30,7 @@ export function omissionsOf(steps: readonly CounterexampleStep[], { turns, scene
   });
   const invoked = scene.trace.filter((event) => event.type === 'operation' && event.stage === 'invoke');
   return {
-    messages: [...groupBy(omitted, ({ end }) => end.message)]
+    messages: [...Map.groupBy(omitted, ({ end }) => end.message)]
       .map(([message, { length }]) => ({ message, count: length }))
       .sort((left, right) => left.count - right.count),
     operations: Math.max(0, invoked.length - steps.filter(({ type }) => type === 'operation').length),

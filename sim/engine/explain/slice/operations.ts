@@ -1,6 +1,6 @@
 /** The operations of a slice: those that the violation names, others that a shrunk run needs, and those whose messages are shown. */
 
-import { countWhile, groupBy } from '../../../check/collections.ts';
+import { countWhile } from '../../../check/collections.ts';
 import type { Operation } from '../../../check/index.ts';
 import type { TraceEventOf } from '../../world/events.ts';
 import { isSource } from '../candidates.ts';
@@ -27,7 +27,7 @@ export interface TracedCall {
 
 export function callsOf({ scene, turns, topic }: ReadableRun): TracedCall[] {
   const { record, trace, evidence, about, hosts, isShrunk } = scene;
-  const events = groupBy(
+  const events = Map.groupBy(
     trace.filter((event) => event.type === 'operation'),
     ({ host, atUs, f, stage }) => `${host} ${atUs} ${f} ${stage === 'invoke'}`,
   );

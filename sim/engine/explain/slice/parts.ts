@@ -1,6 +1,6 @@
 /** Everything that a slice could show, each with its distance from the violation. */
 
-import { countWhile, groupBy } from '../../../check/collections.ts';
+import { countWhile } from '../../../check/collections.ts';
 import { testCheck } from '../../verdict/results.ts';
 import type { CounterexampleStep } from '../candidates.ts';
 import { fieldsOf } from '../notes.ts';
@@ -218,7 +218,7 @@ function startAtRareMessages(distances: Distances, { turns, scene }: ReadableRun
   const requests = turns.messages.filter(
     (message) => message.round[0] === message && !isSignal(message.end) && !clients.has(message.end.from),
   );
-  for (const alike of groupBy(requests, ({ end }) => end.message).values()) {
+  for (const alike of Map.groupBy(requests, ({ end }) => end.message).values()) {
     for (const request of alike) distances.link(request, weights.background + commonness(alike.length));
   }
 }

@@ -2,7 +2,7 @@
  * Translates the trace of ordinary programs into the terms of a protocol on a `Host`, which are those that a slice can follow. Node spreads
  * one reaction over several events of the loop, and its messages are only bytes. Every event keeps its `seq`.
  */
-import { addTo, getOrCreate, groupBy } from '../../../check/collections.ts';
+import { addTo, getOrCreate } from '../../../check/collections.ts';
 import type { TraceEvent, TraceEventOf } from '../../world/events.ts';
 import type { MessageReader } from '../../world/sockets/bytes.ts';
 import { continuationAt, isContinuing, type ReadEvent } from '../continuation.ts';
@@ -82,7 +82,7 @@ function inSequence(trace: readonly TraceEvent[]): TraceEvent[] {
   const segments = trace
     .filter(isPacket)
     .filter(({ type, sequence }) => type === 'deliver' && sequence !== undefined);
-  for (const ofConnection of groupBy(segments, directionOf).values()) {
+  for (const ofConnection of Map.groupBy(segments, directionOf).values()) {
     let last: PacketEnd | undefined;
     for (const segment of ofConnection.toSorted((left, right) => left.sequence! - right.sequence!)) {
       if (last === undefined || segment.seq > last.seq) last = segment;

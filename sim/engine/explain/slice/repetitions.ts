@@ -1,6 +1,5 @@
 /** Lets one step stand for the attempts that have all ended in the same way. That is also how a slice shows work that is stuck. */
 
-import { groupBy } from '../../../check/collections.ts';
 import type { TraceEvent } from '../../world/events.ts';
 import { fieldsOf, nameOf } from '../notes.ts';
 import type { Scene } from '../scene.ts';
@@ -45,7 +44,7 @@ export function withoutRepetitions(
   const attempts = attemptsIn(parts, scene, distances, breaks.at(-1)?.atUs ?? 0)
     .filter((attempt) => !attempt.parts.some(isUnique))
     .sort((left, right) => left.atUs - right.atUs);
-  const all = [...groupBy(attempts, ({ kind }) => kind).values()]
+  const all = [...Map.groupBy(attempts, ({ kind }) => kind).values()]
     .flatMap((ofKind) => seriesIn(ofKind, breaks))
     .filter((series) => series.length >= timesMin)
     .sort((left, right) => right.length - left.length);
@@ -95,7 +94,7 @@ export function withoutRepetitions(
 /** Heartbeats and polls that bring no news, even if they form no series: other machines send the same, or faults come in between. */
 const routineAmong = (attempts: readonly Attempt[]): Attempt[] =>
   [
-    ...groupBy(
+    ...Map.groupBy(
       attempts.filter(({ isRoutine }) => isRoutine),
       ({ likeness }) => likeness,
     ).values(),
@@ -125,7 +124,9 @@ function seriesIn(attempts: readonly Attempt[], breaks: readonly TraceEvent[]): 
     while (passed < breaks.length && breaks[passed]!.atUs <= attempt.atUs) passed += 1;
     return { attempt, key: `${attempt.isFailing ? '' : passed} ${attempt.likeness}` };
   });
-  return [...groupBy(keyed, ({ key }) => key).values()].map((series) => series.map(({ attempt }) => attempt));
+  return [...Map.groupBy(keyed, ({ key }) => key).values()].map((series) =>
+    series.map(({ attempt }) => attempt),
+  );
 }
 
 /** @param calmUs when the last fault began or ended */
@@ -136,7 +137,7 @@ function attemptsIn(parts: readonly Part[], scene: Scene, distances: Distances, 
   const isAfterFaults = (atUs: number) => scene.options.isMissing === true && atUs >= calmUs;
   const clients = new Set(scene.record.history.map(({ client }) => client));
   const messages = parts.filter((part) => part.type === 'message');
-  const rounds = groupBy(messages, ({ message }) => (message.request ?? message).round);
+  const rounds = Map.groupBy(messages, ({ message }) => (message.request ?? message).round);
   const exchanges = [...rounds].flatMap(([round, ofRound]): Attempt[] => {
     const [first] = round;
     if (first === undefined) return [];

@@ -1,5 +1,4 @@
 /** Where a machine has rolled back its state. No message leads from there to a violation, because what is gone causes nothing. */
-import { groupBy } from '../../../check/collections.ts';
 import type { StateDifference } from '../steps.ts';
 import type { Turns } from './turns.ts';
 
@@ -13,7 +12,7 @@ const growthOf = (difference: StateDifference): number =>
 export function setbacksIn(turns: Turns): Set<StateDifference> {
   const ofTurns = turns.all.flatMap(({ differences }) => differences);
   const counters = new Set<string>();
-  for (const [path, changes] of groupBy(ofTurns, ({ path }) => path)) {
+  for (const [path, changes] of Map.groupBy(ofTurns, ({ path }) => path)) {
     // Nested numbers are mostly a machine's guesses about others, which it often corrects.
     if (path.includes('.')) continue;
     const growths = changes.map(growthOf);

@@ -3,7 +3,6 @@
  * violation names, follows them back to their causes, and keeps the closest of those that fit on a screen.
  */
 
-import { groupBy } from '../../../check/collections.ts';
 import type { CounterexampleStep } from '../candidates.ts';
 import type { ReadEvent } from '../continuation.ts';
 import { isWarningLine, printedLine } from '../printed-lines.ts';
@@ -53,7 +52,7 @@ export function sliceOf(scene: Scene, trace: readonly ReadEvent[] = scene.trace)
   const reading = readRun(scene, trace);
   const parts = partsOf(reading).sort((left, right) => left.distance - right.distance);
   const groups = [
-    ...groupBy(
+    ...Map.groupBy(
       parts.filter((part) => !isPrinted(part)),
       groupOf,
     ).values(),
@@ -61,7 +60,7 @@ export function sliceOf(scene: Scene, trace: readonly ReadEvent[] = scene.trace)
   const printedParts = parts.filter(isPrinted);
   const warnings = printedParts.filter(isRareWarning);
   const printedGroups = [
-    ...groupBy(
+    ...Map.groupBy(
       printedParts.filter((part) => !isRareWarning(part)),
       groupOf,
     ).values(),

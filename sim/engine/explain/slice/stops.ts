@@ -2,7 +2,7 @@
  * What has stopped, if a check has waited in vain: a machine that no longer does anything, or one that no longer sends some kind of request.
  * The end of such a run only shows what still works.
  */
-import { groupBy, upperMedian } from '../../../check/collections.ts';
+import { upperMedian } from '../../../check/collections.ts';
 import { isMap } from '../../../check/plain.ts';
 import type { TraceEvent, TraceEventOf } from '../../world/events.ts';
 import type { Scene } from '../scene.ts';
@@ -54,8 +54,8 @@ export function stopsIn(run: ReadableRun): Stoppage[] {
   const { isMissing } = scene.options;
   if (!mayHaveStalled(scene)) return [];
   const reading: IndexedRun = {
-    messagesOn: groupBy(run.turns.messages, ({ end }) => end.isStream && connectionOf(end)),
-    resetsOf: groupBy(
+    messagesOn: Map.groupBy(run.turns.messages, ({ end }) => end.isStream && connectionOf(end)),
+    resetsOf: Map.groupBy(
       scene.trace.filter((event) => event.type === 'reset'),
       connectionOf,
     ),
@@ -178,7 +178,7 @@ function abandonedRequests(reading: IndexedRun): Stoppage[] {
       request && end.isStream ? `${end.from} ${connectionOf(end)}` : [],
     ),
   );
-  const kinds = groupBy(
+  const kinds = Map.groupBy(
     requests.filter(({ end }) => end.role === 'call' || !answering.has(`${end.from} ${connectionOf(end)}`)),
     (request) => `${request.end.from} ${request.end.to} ${request.end.message} ${pathOf(request)}`,
   );

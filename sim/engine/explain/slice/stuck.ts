@@ -1,5 +1,4 @@
 /** How a system stands still although its machines keep running: the requests that got stuck first, and the states that its servers remain in. */
-import { groupBy } from '../../../check/collections.ts';
 import { isObject } from '../../../check/plain.ts';
 import { isStanding } from '../notes.ts';
 import type { Scene } from '../scene.ts';
@@ -39,7 +38,7 @@ export function firstStuckRequests(calls: readonly TracedCall[], { scene }: Read
     .flatMap((call) => stuckRequestOf(call) ?? [])
     .filter(({ end }) => end.event >= (lastBoots.get(end.to) ?? 0))
     .sort((left, right) => left.end.seq - right.end.seq);
-  const distinct = groupBy(stuck, ({ end }) => textOf([end.message, end.body]));
+  const distinct = Map.groupBy(stuck, ({ end }) => textOf([end.message, end.body]));
   return [...distinct.values()].slice(0, stuckMax).map((alike) => alike[0]!);
 }
 

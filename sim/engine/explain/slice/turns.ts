@@ -1,6 +1,6 @@
 /** A run as a graph: the turns of its machines, and the messages, timers and file operations that lead from one to another. */
 
-import { addTo, getOrCreate, groupBy, upperMedian } from '../../../check/collections.ts';
+import { addTo, getOrCreate, upperMedian } from '../../../check/collections.ts';
 import type { StateChange } from '../../run/outcome.ts';
 import type { TraceEvent, TraceEventOf } from '../../world/events.ts';
 import { isContinuing, type ReadEvent } from '../continuation.ts';
@@ -89,7 +89,7 @@ export class Turns {
       .filter(({ lost }) => !lost)
       .sort((left, right) => left.sent.atUs - right.sent.atUs);
     // What a machine sends to itself crosses no link, and would make all other messages look late.
-    for (const alike of groupBy(arrived, ({ end }) => end.from === end.to).values()) this.#measure(alike);
+    for (const alike of Map.groupBy(arrived, ({ end }) => end.from === end.to).values()) this.#measure(alike);
   }
 
   #measure(arrived: readonly TracedMessage[]): void {

@@ -1,5 +1,4 @@
 /** Compares the orders in which the messages of a failed run have arrived with those of passing runs. */
-import { groupBy } from '../../../check/collections.ts';
 import type { Outcome } from '../../run/outcome.ts';
 import type { ArrivalOrder, RareOrder } from '../../search/shrink/rare-order.ts';
 import { type Arrival, arrivalsIn, type ComparedRecord } from './orders.ts';
@@ -113,7 +112,7 @@ class Comparison {
     const rare = this.#all
       .filter((each) => this.#isRare(each))
       .sort((left, right) => this.#chanceOf(left) - this.#chanceOf(right));
-    return [...groupBy(rare, ({ event }) => event).values()].map(([first]) => first!);
+    return [...Map.groupBy(rare, ({ event }) => event).values()].map(([first]) => first!);
   }
 
   get #all(): RareOrder[] {

@@ -3,7 +3,6 @@
  * scenario is most likely wrong, and every check would either pass or blame the faults.
  */
 import type { HostId } from '../../../../protocols/host.ts';
-import { groupBy } from '../../../check/collections.ts';
 import type { Operation } from '../../../check/index.ts';
 import { counted, show } from '../../../check/plain.ts';
 import type { SetUpFailure } from '../../scenario/catalogue/workload.ts';
@@ -69,7 +68,7 @@ function failureOf(
   const lastOf = (operations: readonly Operation[]) =>
     operations.findLast(({ returnUs }) => typeof returnUs === 'number') ?? operations.at(-1)!;
   const ended = tried.filter(({ returnUs }) => typeof returnUs === 'number');
-  const shown = [...groupBy(ended.length > 0 ? ended : tried, ({ answer }) => answer?.by).values()]
+  const shown = [...Map.groupBy(ended.length > 0 ? ended : tried, ({ answer }) => answer?.by).values()]
     .map(lastOf)
     .map((operation) => attemptText(operation, recorder.errors!.get(operation.call)))
     .sort();

@@ -1,5 +1,4 @@
 /** Calls the probe of a workload, which does its real work once on one key. */
-import { groupBy } from '../../../check/collections.ts';
 import type { History } from '../../../check/index.ts';
 import { keyNames } from '../../scenario/catalogue/key-writes.ts';
 import type { ClientCommand, Reply } from '../../scenario/catalogue/session.ts';
@@ -89,7 +88,7 @@ export class Probes {
     this.#allowsMisses = scenario.checks.some(({ options }) => options.misses === true);
     const orphaned = orphanedLocksOf(client.run);
     this.keys = keys.filter((key) => !orphaned.has(key));
-    [this.#client, this.#servers, this.#tried] = [client, servers, groupBy(history, ({ key }) => key)];
+    [this.#client, this.#servers, this.#tried] = [client, servers, Map.groupBy(history, ({ key }) => key)];
   }
 
   /** For how long a timestamp from a wrong clock may overrule later writes. Undefined if that is too long to wait for. */

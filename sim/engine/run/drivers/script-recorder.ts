@@ -5,7 +5,6 @@
  * replay gives the client's machine the same events. That matters if the machine is paused or slow, because each event then waits its turn.
  */
 import type { HostId } from '../../../../protocols/host.ts';
-import { groupBy } from '../../../check/collections.ts';
 import { isJson } from '../../../check/plain.ts';
 import type { ClientCommand, Reply } from '../../scenario/catalogue/session.ts';
 import { type ExpectedReply, idle, type ScriptedOperation } from '../../scenario/scenario.ts';
@@ -35,7 +34,9 @@ export class ScriptRecorder {
   /** The entries in the order in which they began. Groups are numbered from 1, and a group of one has no number. */
   script(): ScriptedOperation[] {
     const grouped = this.#entries.filter(({ group }) => group !== undefined);
-    const groups = [...groupBy(grouped, ({ group }) => group).values()].filter(({ length }) => length > 1);
+    const groups = [...Map.groupBy(grouped, ({ group }) => group).values()].filter(
+      ({ length }) => length > 1,
+    );
     const numbers = new Map(groups.map(([first], at) => [first!.group, at + 1]));
     // The kinds of operations that are followed by others in some group, so that their reply may decide what comes next. The script expects
     // the same reply again: for example, no release was recorded after a failed acquire, so that acquire must fail in the replay, too.

@@ -2,7 +2,6 @@
  * Annotates each database statement in a trace with the request that caused it and the line of code that sent it. This is done after the
  * run, because it takes all statements to recognize shared helper functions, whose callers are shown instead.
  */
-import { groupBy } from '../../../check/collections.ts';
 import type { History } from '../../../check/index.ts';
 import { locationText, type SourceLocation } from '../../source-location.ts';
 import type { TraceEvent, TraceEventOf } from '../../world/events.ts';
@@ -101,5 +100,5 @@ function isHelper(passing: readonly Statement[], depth: number): boolean {
 
 function byCaller(statements: readonly Statement[], depth: number) {
   const called = statements.filter(({ callers = [] }) => depth < callers.length);
-  return [...groupBy(called, ({ callers }) => locationText(callers![depth]!)).values()];
+  return [...Map.groupBy(called, ({ callers }) => locationText(callers![depth]!)).values()];
 }

@@ -1,5 +1,5 @@
 /** Watches who talks to whom in a run without faults, which shows the roles of programs; see `scenario/replicas/replicas.ts`. */
-import { distinctBy, getOrCreate, groupBy } from '../../../check/collections.ts';
+import { distinctBy, getOrCreate } from '../../../check/collections.ts';
 import type { Behaviour, Behaviours } from '../../scenario/replicas/replicas.ts';
 import type { Machine } from '../../world/machines/machine.ts';
 import type { World } from '../../world/world.ts';
@@ -48,7 +48,7 @@ export function observeBehaviours(world: World): () => Behaviours {
   }
   return () =>
     Object.fromEntries(
-      [...groupBy(serverMachines, ({ entry }) => entry)].map(([entry, copies]) => [
+      [...Map.groupBy(serverMachines, ({ entry }) => entry)].map(([entry, copies]) => [
         entry,
         behaviourOf(entry, copies),
       ]),

@@ -1,6 +1,6 @@
 /** What a run has shown to work. A sweep passes only if its runs together have shown enough. */
 
-import { distinctBy, groupBy } from '../../../check/collections.ts';
+import { distinctBy } from '../../../check/collections.ts';
 import {
   answerOf,
   type History,
@@ -96,7 +96,7 @@ function contactsIn({ world }: Run): Contacts {
 function replicasIn({ world }: Run): NonNullable<Exercised['replicas']> {
   const { receivers } = world.programs.accesses;
   if (receivers.size === 0) return [];
-  return [...groupBy(world.serverMachines, ({ entry }) => entry).values()]
+  return [...Map.groupBy(world.serverMachines, ({ entry }) => entry).values()]
     .filter((machines) => machines.length > 1 && machines.some(({ id }) => receivers.has(id)))
     .flatMap((machines) => machines.map(({ entry, id }) => ({ entry, id, wasAsked: receivers.has(id) })));
 }

@@ -81,7 +81,7 @@ const courses: Readonly<Record<Stage, (run: Run, checker: RunChecker) => Generat
       if (runsProcesses(run.scenario.machines))
         for (const machine of world.serverMachines) checks.observe(machine, world);
       recovery.begin(phases.recoveryEndUs - world.nowUs);
-      wait.advance(Number.POSITIVE_INFINITY)();
+      void wait.advance(Number.POSITIVE_INFINITY)();
     };
     yield* untilNothingIsPending(wait, checker.due());
     phases.endRecovery();

@@ -5,7 +5,6 @@
  * run, by the URLs among which clients choose, and by what they do in a run without faults. Names and arguments never count, since they may
  * set the id of a replica, select a role, or mean nothing at all.
  */
-import { groupBy } from '../../../check/collections.ts';
 import { same } from '../../../check/plain.ts';
 import { sharedNameOf } from '../../world/sockets/addresses.ts';
 import { numbered } from '../hosts.ts';
@@ -191,7 +190,7 @@ export const roleNameOf = (entry: string, sets: ReplicaSets): string =>
 export function replicatedMachinesOf(system: SystemDescription): string[][] {
   const { machines = {} } = system;
   const sets = findReplicas(system);
-  return [...groupBy(Object.keys(machines), (entry) => roleNameOf(entry, sets)).values()]
+  return [...Map.groupBy(Object.keys(machines), (entry) => roleNameOf(entry, sets)).values()]
     .map((entries) => entries.flatMap((entry) => idsOf(entry, machines)))
     .filter(({ length }) => length > 1);
 }

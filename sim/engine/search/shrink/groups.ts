@@ -1,12 +1,11 @@
 /** The operations of a script that belong together, such as an acquire and its release. Without its partner, one may fail a correct system. */
-import { groupBy } from '../../../check/collections.ts';
 import type { ScriptedOperation } from '../../scenario/index.ts';
 
 type Operations = readonly ScriptedOperation[];
 
 /** The groups of a script, and each other operation by itself, in the order in which they begin. */
 export const groupsOf = (script: Operations): Operations[] => [
-  ...groupBy(script, (operation) => operation.group ?? operation).values(),
+  ...Map.groupBy(script, (operation) => operation.group ?? operation).values(),
 ];
 
 /**

@@ -4,7 +4,6 @@
  */
 
 import type { HostId } from '../../../../protocols/host.ts';
-import { groupBy } from '../../../check/collections.ts';
 import { scriptOf } from '../../run/plan.ts';
 import type { Catalogue } from '../../scenario/catalogue/catalogue.ts';
 import { isClusterOfPrograms } from '../../scenario/cluster.ts';
@@ -72,11 +71,11 @@ export class Leeway {
     const members = servers.filter(({ role, isSpare }) => !isSpare && !role.isExemptFromFaults);
     const sets = isClusterOfPrograms(scenario)
       ? replicatedMachinesOf(scenario)
-      : [...groupBy(members, ({ role }) => role).values()].map((alike) => alike.map(({ id }) => id));
+      : [...Map.groupBy(members, ({ role }) => role).values()].map((alike) => alike.map(({ id }) => id));
     const { core } = this.#given;
     const isInCore = (id: HostId) => typeof core === 'string' || core.includes(id);
     return sets.flatMap((ids) => [
-      ...groupBy(
+      ...Map.groupBy(
         ids.filter((id) => this.#mayTarget(id)),
         isInCore,
       ).values(),
@@ -93,7 +92,7 @@ export class Leeway {
   mayPerform(client: HostId, { f, key, value, client: owner }: ScriptedOperation): boolean {
     if (mentions([key, value], owner)) return false;
     const calls = scriptOf(this.#plan).filter((call) => call.f === f);
-    const callers = [...groupBy(calls, (call) => call.key).values()].map(
+    const callers = [...Map.groupBy(calls, (call) => call.key).values()].map(
       (some) => new Set(some.map((call) => call.client)),
     );
     const areKeysShared = callers.some(({ size }) => size > 1);

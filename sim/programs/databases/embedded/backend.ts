@@ -44,7 +44,7 @@ export class Backend {
           ...settings,
         ],
         initDbStartParams: ['--wal-segsize=1'],
-        ...(data !== undefined && { loadDataDir: new Blob([data]) }),
+        ...(data !== undefined && { loadDataDir: new Blob([data as Uint8Array<ArrayBuffer>]) }),
       });
       const backend = new Backend(pglite, database);
       const startup = message('', integer(protocolVersion, 4), 'user', 'postgres', 'database', database, '');

@@ -1,5 +1,5 @@
 /** The random numbers of a simulated thread, which follow from the seed of the run. */
-import { type Cipher, createCipheriv, createHash } from 'node:crypto';
+import { type Cipheriv, createCipheriv, createHash } from 'node:crypto';
 import type { Random } from '../../../../protocols/host.ts';
 import type { ProcessHost } from '../../../engine/world/programs/process-host.ts';
 import { unguarded } from '../../../sandbox/guards/guards.ts';
@@ -14,7 +14,7 @@ export const fractionOf = (random: Random): number =>
 
 /** An endless sequence of bytes that depends on nothing but a text: the key stream of AES. */
 export class ByteStream {
-  readonly #cipher: Cipher;
+  readonly #cipher: Cipheriv;
 
   constructor(seed: string) {
     this.#cipher = createCipheriv(

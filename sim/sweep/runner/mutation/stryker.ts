@@ -68,6 +68,7 @@ async function created(code: string, parts: readonly CodeSpan[]): Promise<Replac
   const { mutants } = await instrumenter.instrument([{ name: 'bundle.ts', content: code, mutate }], {
     plugins: null,
     ignorers: [],
+    legacyDecorators: false,
     excludedMutations,
   });
   return mutants.flatMap(({ status, mutatorName, location, replacement }) => {

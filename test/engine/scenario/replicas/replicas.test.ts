@@ -1,5 +1,5 @@
 /** Which entries are taken for replicas, given their commands and what they do. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { replicasText } from '../../../../reports/words/treatment.ts';
 import type { Scenario } from '../../../../sim/engine/index.ts';
@@ -182,7 +182,7 @@ describe('a run without faults', () => {
   });
 });
 
-test('renaming the machines, or changing their arguments, leaves the replicas as they are', () => {
+test('renaming the machines, or changing their arguments, leaves the replicas as they are', async () => {
   const entries = ['a', 'b', 'd'];
   const three = <Value>(each: fc.Arbitrary<Value>) => fc.array(each, { minLength: 3, maxLength: 3 });
   const names = fc.shuffledSubarray(['n1', 'n2', 'n3', 'alpha', 'beta', 'db-1'], {
@@ -194,7 +194,7 @@ test('renaming the machines, or changing their arguments, leaves the replicas as
     fc.constantFrom('1', '2', 'alpha', '--id=3', 'b.js', 'c.py', './1.conf', '-p 80', 'run'),
   );
   const deeds = fc.option(fc.constantFrom(...systems.map(([, each]) => behaving(each))), { nil: undefined });
-  fc.assert(
+  await fc.assert(
     fc.property(programs, deeds, names, words, (commands, behaviours, newNames, newWords) => {
       const rename = (entry: string) => newNames[entries.indexOf(entry)]!;
       const before = running(Object.fromEntries(entries.map((entry, at) => [entry, commands[at]!])));

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { DiskError } from '../../../../protocols/host.ts';
 import { StoredFiles } from '../../../../sim/engine/world/disk/disk.ts';
@@ -266,7 +266,7 @@ class SimpleDisk {
   }
 }
 
-test('a disk behaves like a simple one that stores every state', () => {
+test('a disk behaves like a simple one that stores every state', async () => {
   const name = fc.constantFrom('a', 'b', 'c');
   const word = fc.stringMatching(/^[x-z]{1,5}$/);
   const step = fc.oneof(
@@ -278,7 +278,7 @@ test('a disk behaves like a simple one that stores every state', () => {
     fc.record({ do: fc.constant('remove' as const), name }),
     fc.record({ do: fc.constant('losePower' as const), names: fc.boolean(), writes: fc.boolean() }),
   );
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(step, { maxLength: 60, size: 'max' }), (steps) => {
       const files = new StoredFiles();
       const simple = new SimpleDisk();

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { StoredFiles } from '../../../../sim/engine/world/disk/disk.ts';
 import { type ContentChange, FileContent } from '../../../../sim/engine/world/disk/file-content.ts';
@@ -15,9 +15,9 @@ function changed(before: readonly number[], applied: ContentChange): number[] {
   return Array.from({ length }, (_, at) => written(at) ?? before[at] ?? 0);
 }
 
-test('a file and its copy have the same bytes, however many changes nobody has looked at', () => {
+test('a file and its copy have the same bytes, however many changes nobody has looked at', async () => {
   const batches = fc.array(fc.array(change, { maxLength: 100, size: 'max' }), { maxLength: 3 });
-  fc.assert(
+  await fc.assert(
     fc.property(batches, (all) => {
       const content = new FileContent();
       let expected: number[] = [];

@@ -77,10 +77,10 @@ test('code that runs on after a kill has no effect', async () => {
       host.log('after the kill');
       const timer = host.clock.after(1, () => noticed.push('timer'));
       timer.cancel();
-      host.call('n2', 'ping', null, { timeoutMs: 10 }).finally(() => noticed.push('call'));
-      host.disk.write('file', 0, new Uint8Array(1)).finally(() => noticed.push('write'));
-      host.disk.read('file', 0, 1).finally(() => noticed.push('read'));
-      host.clock.sleep(1).finally(() => noticed.push('sleep'));
+      void host.call('n2', 'ping', null, { timeoutMs: 10 }).finally(() => noticed.push('call'));
+      void host.disk.write('file', 0, new Uint8Array(1)).finally(() => noticed.push('write'));
+      void host.disk.read('file', 0, 1).finally(() => noticed.push('read'));
+      void host.clock.sleep(1).finally(() => noticed.push('sleep'));
       await null;
       throw new Error('after the kill');
     });
@@ -107,7 +107,7 @@ test('events for a dead incarnation do not reach the next one', async () => {
       const abort = new AbortController();
       const settled = () => log.push('call settled');
       host.call('n2', 'ping', null, { timeoutMs: 15, signal: abort.signal }).then(settled, settled);
-      host.disk.sync('file').then(() => log.push('synced'));
+      void host.disk.sync('file').then(() => log.push('synced'));
       world.at(world.nowUs + 2 * ms, () => {
         world.machine('n1').kill('keep');
         world.restart(world.machine('n1'));

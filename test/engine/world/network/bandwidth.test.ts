@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { Faults } from '../../../../sim/engine/world/faults/faults.ts';
 import { LinkQueue } from '../../../../sim/engine/world/network/link-queue.ts';
@@ -77,9 +77,9 @@ describe('a link with limited bandwidth', () => {
 });
 
 describe('a link queue', () => {
-  test('sends at exactly its rate while it is busy', () => {
+  test('sends at exactly its rate while it is busy', async () => {
     const offers = fc.array(fc.tuple(fc.nat(3_000), fc.nat(2_000)), { minLength: 1, maxLength: 50 });
-    fc.assert(
+    await fc.assert(
       fc.property(fc.integer({ min: 1, max: 10_000_000 }), offers, (bytesPerSecond, offers) => {
         const queue = new LinkQueue({ bytesPerSecond, queueBytes: Number.MAX_SAFE_INTEGER });
         // The same with big integers: when the link is idle again, in millionths of a byte.

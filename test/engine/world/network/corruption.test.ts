@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { MessageFreezer } from '../../../../protocols/building-blocks/message.ts';
 import { withFlippedBit } from '../../../../sim/engine/world/network/corruption.ts';
@@ -41,8 +41,8 @@ const isEmpty = (value: unknown): boolean =>
   (typeof value === 'object' && Object.values(value as object).every(isEmpty));
 
 describe('withFlippedBit', () => {
-  test('changes one value to another of the same type, and returns a message', () => {
-    fc.assert(
+  test('changes one value to another of the same type, and returns a message', async () => {
+    await fc.assert(
       fc.property(message, word, (body, drawn) => {
         const freezer = new MessageFreezer();
         freezer.freeze(body);
@@ -59,8 +59,8 @@ describe('withFlippedBit', () => {
     );
   });
 
-  test('changes nothing for 0', () => {
-    fc.assert(fc.property(message, (body) => Object.is(withFlippedBit(body, 0), body)));
+  test('changes nothing for 0', async () => {
+    await fc.assert(fc.property(message, (body) => Object.is(withFlippedBit(body, 0), body)));
   });
 
   test.each([-1, -2, -4, -32_768])('changes %i, which has a single bit, but not to 0', (number) => {
@@ -71,8 +71,8 @@ describe('withFlippedBit', () => {
     }
   });
 
-  test('changes an integer to another one with the same sign', () => {
-    fc.assert(
+  test('changes an integer to another one with the same sign', async () => {
+    await fc.assert(
       fc.property(fc.integer(), word, (number, drawn) => {
         const other = withFlippedBit(number, drawn) as number;
         expect(Number.isSafeInteger(other)).toBe(true);

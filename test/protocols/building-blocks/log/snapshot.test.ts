@@ -1,5 +1,5 @@
 /** Snapshots in transit (Ongaro & Ousterhout, §7, figure 13). */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import {
   IncomingSnapshot,
@@ -52,28 +52,24 @@ test('parts of another snapshot, and of another leader, are not mixed in', () =>
 test('whatever is repeated, late or forgotten by a restart, the receiver gets the whole text', async () => {
   const fate = fc.constantFrom('arrives', 'arrives', 'arrives twice', 'is late', 'restart');
   await fc.assert(
-    fc.asyncProperty(
-      fc.array(fate, { maxLength: 12 }),
-      fc.integer({ min: 1, max: 12 }),
-      async (fates, size) => {
-        let incoming = new IncomingSnapshot();
-        let received = '';
-        const late: SnapshotPart[] = [];
-        const take = (part: SnapshotPart) => {
-          const text = incoming.add(3, part);
-          if (text.length === part.length) received = text;
-          return text.length;
-        };
-        await sendSnapshot(snapshot, size, async (part) => {
-          const fate = fates.shift() ?? 'arrives';
-          if (fate === 'restart') incoming = new IncomingSnapshot();
-          if (fate === 'is late') late.push(part);
-          for (const old of late) take(old);
-          if (fate === 'arrives twice') take(part);
-          return take(part);
-        });
-        expect(received).toBe(snapshot.text);
-      },
-    ),
+    fc.property(fc.array(fate, { maxLength: 12 }), fc.integer({ min: 1, max: 12 }), async (fates, size) => {
+      let incoming = new IncomingSnapshot();
+      let received = '';
+      const late: SnapshotPart[] = [];
+      const take = (part: SnapshotPart) => {
+        const text = incoming.add(3, part);
+        if (text.length === part.length) received = text;
+        return text.length;
+      };
+      await sendSnapshot(snapshot, size, async (part) => {
+        const fate = fates.shift() ?? 'arrives';
+        if (fate === 'restart') incoming = new IncomingSnapshot();
+        if (fate === 'is late') late.push(part);
+        for (const old of late) take(old);
+        if (fate === 'arrives twice') take(part);
+        return take(part);
+      });
+      expect(received).toBe(snapshot.text);
+    }),
   );
 });

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import type { Command, Entry } from '../../../../protocols/building-blocks/log/entry.ts';
 import { KeyValues, type KvOperation } from '../../../../protocols/building-blocks/log/kv.ts';
@@ -26,10 +26,10 @@ describe('the map', () => {
     expect(map.read({ key: 'x' })).toBe(null);
   });
 
-  test('its hash depends only on its content', () => {
+  test('its hash depends only on its content', async () => {
     const key = fc.constantFrom('a', 'b', 'c');
     const value = fc.constantFrom(null, 0, 1, '1', 'x');
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(fc.tuple(key, value)), (puts) => {
         const map = new KeyValues();
         for (const [key, value] of puts) map.apply(put(key, value));
@@ -111,7 +111,7 @@ describe('sessions', () => {
   });
 });
 
-test('thesis §5.1 a state that was saved and loaded goes on like the original', () => {
+test('thesis §5.1 a state that was saved and loaded goes on like the original', async () => {
   const session = fc.constantFrom('1.1', '1.2', '1.3');
   const value = fc.constantFrom(null, 1, 'x');
   const command = fc.oneof<fc.Arbitrary<Command>[]>(
@@ -120,7 +120,7 @@ test('thesis §5.1 a state that was saved and loaded goes on like the original',
     fc.tuple(session, fc.nat(5), value).map(([id, seq, value]) => write(id, seq, put('k', value))),
   );
   const entries = fc.array(command.map((command): Entry => ({ term: 1, command })));
-  fc.assert(
+  await fc.assert(
     fc.property(entries, entries, (before, after) => {
       const [original, copy] = [stateOf(2).state, stateOf(2).state];
       for (const [at, entry] of before.entries()) original.apply(at + 1, entry);

@@ -1,5 +1,6 @@
 /** Values to try for a field that is not a reference. Strings vary with `{key}`. */
-import { sample, stringMatching } from 'fast-check';
+import { Random, stringMatching } from 'fast-check';
+import { xorshift128plus } from 'pure-rand/generator/xorshift128plus';
 import { asString, escapeTemplate, getOrCreate, propertiesOf } from '../../../../plugin-api/engine.ts';
 import {
   fieldValues,
@@ -181,10 +182,10 @@ function generated(pattern: string | undefined): unknown[] {
     const expression = new RegExp(pattern);
     if (expression.test('12:00') && !expression.test('samplea')) return ['12:00', '13:00'];
     if (expression.test('samplea') && expression.test('samplek27')) return ['sample{key}'];
-    const options = { seed: 1, numRuns: 1, unbiased: true };
-    return getOrCreate(samples, pattern, () =>
-      sample(stringMatching(expression, { size: 'xsmall' }), options).map(literal),
-    );
+    return getOrCreate(samples, pattern, () => {
+      const strings = stringMatching(expression, { size: 'xsmall' });
+      return [literal(strings.generate(new Random(xorshift128plus(1)), undefined).value)];
+    });
   } catch {
     // fast-check supports no lookarounds.
     return [];
