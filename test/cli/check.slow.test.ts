@@ -283,3 +283,14 @@ test('the verdict is unknown if the time runs out', slow, async () => {
   expect(JSON.parse(out)).toMatchObject({ verdict: 'inconclusive' });
   expect(code).toBe(2);
 });
+
+test('a negative balance fails a bank, unless --overdraft allows it', slow, async () => {
+  const read = (call: number, output: object) => ({ process: 0, f: 'read', output, call, return: call + 1 });
+  write('bank.jsonl', lines(read(0, { a: 10, b: 0 }), read(2, { a: 11, b: -1 })));
+  const codeWith = async (...flags: string[]) =>
+    (await skerry('check', 'bank.jsonl', '--model', 'bank', ...flags)).code;
+  expect(await codeWith()).toBe(1);
+  expect(await codeWith('--no-overdraft')).toBe(1);
+  expect(await codeWith('--overdraft')).toBe(0);
+  expect(await codeWith('--overdraft', '--no-overdraft')).toBe(64);
+});

@@ -17,7 +17,8 @@ import {
   keyText,
 } from './format.ts';
 import type { HistoryRecording, RecordedEvent } from './recording.ts';
-import { UnnamedProcesses, withUsualNames } from './transactions.ts';
+import { withUsualNames } from './transactions.ts';
+import { UnnamedProcesses } from './unnamed-processes.ts';
 
 export const jepsenEdn: Format = {
   name: 'jepsen',
@@ -76,7 +77,9 @@ export class JepsenEvents {
   /** The number of invocations, of those whose value could be a key with a value, and the line of the first. */
   #invoked = 0;
   #pairs = 0;
-  readonly #unnamed = new UnnamedProcesses();
+  readonly #unnamed = new UnnamedProcesses((line) =>
+    this.#recording.findings.add(line, ':process is missing', 'expected a whole number, or :nemesis', 1),
+  );
   #firstLine = 0;
 
   /** @param withOutcome returns the event with the type that its error implies */
@@ -92,18 +95,11 @@ export class JepsenEvents {
 
   event(given: JepsenOp, place: TextPosition): void {
     this.#recording.findings.guard(place.line, () => {
-      const op = this.#named(given);
+      const op = this.#unnamed.named(withUsualNames(given), place.line);
       const event = parseEvent(op, place);
       if (event === undefined) this.#recording.skipNemesis();
       else this.#recording.event(this.#withOutcome(op, this.#keyed(event, place)), place.line);
     });
-  }
-
-  /** Transactions may lack a function and a process. */
-  #named(given: JepsenOp): JepsenOp {
-    const op = withUsualNames(given);
-    if (op.f !== 'txn' || (op.process !== undefined && op.process !== null)) return op;
-    return { ...op, process: this.#unnamed.of(op.type as EventType, op.value) };
   }
 
   /** Reports a file in which `[1 2]` may be either a key with a value, or a value. */

@@ -28,7 +28,8 @@ import { shown } from './jepsen-edn.ts';
 import { JsonList } from './json-list.ts';
 import { Lines } from './lines.ts';
 import { type HistoryRecording, queries, type RecordedEvent, type RecordedOperation } from './recording.ts';
-import { UnnamedProcesses, withUsualNames } from './transactions.ts';
+import { withUsualNames } from './transactions.ts';
+import { UnnamedProcesses } from './unnamed-processes.ts';
 
 export const jsonLines: Format = {
   name: 'json-lines',
@@ -81,7 +82,9 @@ class JsonLines {
   readonly #recording: HistoryRecording;
   #shape: keyof typeof shapes | undefined;
   #shapeLine = 0;
-  readonly #unnamed = new UnnamedProcesses();
+  readonly #unnamed = new UnnamedProcesses((line) =>
+    this.#recording.findings.add(line, '"process" is missing', 'expected one in every event, or in none'),
+  );
   /** Times count from here. It is 0 unless the first one is too large for a number, as nanoseconds since 1970 are. */
   #origin: bigint | undefined;
 
@@ -123,7 +126,7 @@ class JsonLines {
   }
 
   #read(text: string, line: number): void {
-    const fields = this.#named(parseObject(text));
+    const fields = this.#named(parseObject(text), line);
     const hasTimes = 'call' in fields || 'return' in fields;
     // A line that lacks everything is taken for one of the others, so that the report names what is missing.
     const shape = hasTimes ? 'operation' : 'type' in fields ? 'event' : (this.#shape ?? 'event');
@@ -149,13 +152,16 @@ class JsonLines {
     return { ...fields, call: since(call), return: since(returned), time: since(time) };
   }
 
-  /** Transactions may lack a function and a process. */
-  #named(given: Fields): Fields {
-    if (given.f !== undefined && given.f !== null && given.f !== 'txn') return given;
+  /** Transactions may lack a function, and events a process. */
+  #named(given: Fields, line: number): Fields {
     const fields = withUsualNames(given);
-    if (fields.f !== 'txn' || (fields.process !== undefined && fields.process !== null)) return fields;
-    const type = 'call' in fields ? 'invoke' : (fields.type as EventType);
-    return { ...fields, process: this.#unnamed.of(type, fields.value) };
+    // A complete operation may have a `type` too, which is its outcome.
+    if (!('call' in fields) || (fields.process ?? undefined) !== undefined)
+      return this.#unnamed.named(fields, line);
+    return {
+      ...fields,
+      process: this.#unnamed.named({ f: fields.f, process: fields.process }, line).process,
+    };
   }
 }
 

@@ -1,11 +1,9 @@
 /**
- * Transactions as published histories write them. Elle's may lack `:f`, `:process`, or the invocations; Knossos calls
+ * Transactions as published histories write them. Elle's may lack `:f` or the invocations; Knossos calls
  * the micro-operations `:read` and `:write`.
  *
  *     {:type :ok, :value [[:append :x 1] [:r :y [1]]]}
  */
-import { canonical } from '../plain.ts';
-import type { EventType } from './format.ts';
 
 const names: ReadonlyMap<unknown, string> = new Map([
   ['r', 'r'],
@@ -26,7 +24,7 @@ interface Fields {
 export function withUsualNames<Given extends Fields>(fields: Given): Given {
   const { f, value, output } = fields;
   const isNamed = f !== undefined && f !== null;
-  if (isNamed && f !== 'txn') return fields;
+  if (isNamed && f !== 'txn' && !isGrouped(f, value)) return fields;
   const [requested, answered] = [renamed(value), renamed(output)];
   if (requested === undefined && answered === undefined) return fields;
   return {
@@ -48,27 +46,8 @@ function renamed(value: unknown): unknown[] | undefined {
   return steps.includes(undefined) ? undefined : steps;
 }
 
-/** Numbers the processes of transactions without one: each gets its own. */
-export class UnnamedProcesses {
-  readonly #pending: { readonly process: number; readonly request: string }[] = [];
-  #count = 0;
-
-  /** A completion belongs to the first pending invocation with the same request. */
-  of(type: EventType, value: unknown): number {
-    const request = requestIn(value);
-    if (type !== 'invoke') {
-      const at = this.#pending.findIndex((pending) => pending.request === request);
-      const [invoked] = this.#pending.splice(Math.max(0, at), 1);
-      if (invoked !== undefined) return invoked.process;
-    }
-    const process = this.#count++;
-    if (type === 'invoke') this.#pending.push({ process, request });
-    return process;
-  }
-}
-
-/** A transaction without what it read. */
-const requestIn = (value: unknown): string =>
-  Array.isArray(value)
-    ? canonical(value.map(([f, key, argument]) => [f, key, f === 'r' ? null : argument]))
-    : '';
+/** Whether a `read` or a `write` consists of micro-operations of its own kind, as in Jepsen's long-fork workload. */
+const isGrouped = (f: unknown, value: unknown): boolean =>
+  Array.isArray(value) &&
+  (f === 'read' || f === 'write') &&
+  value.every((step) => Array.isArray(step) && step.length === 3 && step[0] === names.get(f));

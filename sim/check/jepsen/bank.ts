@@ -11,9 +11,9 @@ import { formatCaller, returnedAt } from '../wording.ts';
 export interface BankOptions {
   /** The sum of all balances. Default: that of the first successful read. */
   readonly total?: number;
-  /** Whether a balance below zero is a violation. Default: false. */
+  /** Whether a balance below zero is a violation. Default: true, as in Jepsen. */
   readonly noOverdraft?: boolean;
-  /** The accounts that every read must return. Default: those of the first successful read. */
+  /** The accounts that every read must return, and no others. Default: those of the first successful read. */
   readonly accounts?: readonly string[];
 }
 
@@ -32,7 +32,8 @@ type Balances = Readonly<Record<string, number>>;
 
 /**
  * Judges `read`, whose output is an object of balances by account, in whole numbers. Other functions (`transfer` …)
- * are ignored. Inconclusive if nothing was read, or if only one read exists and no total is given.
+ * are ignored. Inconclusive if nothing was read, or if only one read exists and no total is given. A balance of
+ * `null` counts as missing.
  * @throws HistoryError if the output of a read is not an object of whole numbers
  */
 export function bank(history: History, options: BankOptions = {}): BankVerdict {
@@ -42,13 +43,13 @@ export function bank(history: History, options: BankOptions = {}): BankVerdict {
     if (operation.f !== 'read' || operation.type !== 'ok') continue;
     reads.push({ operation, balances: balancesOf(operation, at) });
   }
-  const [first] = reads;
+  const accounts = options.accounts ?? Object.keys(reads[0]?.operation.output ?? {});
+  const first = reads.find(({ balances }) => missingIn(balances, accounts).length === 0) ?? reads[0];
   const total = options.total ?? (first === undefined ? null : sum(first.balances));
-  const accounts = options.accounts ?? Object.keys(first?.balances ?? {});
   const right: Operation[] = [];
   const wrong: { operation: Operation; balances: Balances; problem: string }[] = [];
   for (const { operation, balances } of reads) {
-    const problem = findProblem(balances, accounts, total ?? 0, options.noOverdraft ?? false);
+    const problem = findProblem(balances, accounts, total ?? 0, options.noOverdraft ?? true);
     if (problem === undefined) right.push(operation);
     else wrong.push({ operation, balances, problem });
   }
@@ -89,12 +90,16 @@ export function bank(history: History, options: BankOptions = {}): BankVerdict {
 
 function balancesOf({ f, output }: Operation, at: number): Balances {
   const isObject = typeof output === 'object' && output !== null && !Array.isArray(output);
-  if (!isObject || !Object.values(output).every(Number.isSafeInteger)) {
+  const known = isObject ? Object.entries(output).filter(([, balance]) => balance !== null) : [];
+  if (!isObject || !known.every(([, balance]) => Number.isSafeInteger(balance))) {
     const problem = `its output ${show(output)} should be an object of whole balances by account, such as {"a":10,"b":5}`;
     throw new HistoryError(problem, { at, f });
   }
-  return output as Balances;
+  return Object.fromEntries(known);
 }
+
+const missingIn = (balances: Balances, accounts: readonly string[]): string[] =>
+  accounts.filter((account) => !Object.hasOwn(balances, account));
 
 function findProblem(
   balances: Balances,
@@ -102,12 +107,16 @@ function findProblem(
   expected: number,
   noOverdraft: boolean,
 ): string | undefined {
-  const missing = accounts.filter((account) => !Object.hasOwn(balances, account));
+  const missing = missingIn(balances, accounts);
   if (missing.length > 0) return `lacked the balance of ${missing.map(show).join(', ')}: ${show(balances)}`;
   const total = sum(balances);
   if (total !== expected) {
     const difference = total > expected ? `${total - expected} too much` : `${expected - total} too little`;
     return `found a total of ${total} instead of ${expected}, ${difference}: ${show(balances)}`;
+  }
+  if (Object.keys(balances).length > accounts.length) {
+    const unknown = Object.keys(balances).find((account) => !accounts.includes(account));
+    return `found the unknown account ${show(unknown)}: ${show(balances)}`;
   }
   const overdrawn = Object.entries(balances).find(([, balance]) => balance < 0);
   if (!noOverdraft || overdrawn === undefined) return undefined;

@@ -51,11 +51,11 @@ export const transactionCheckers: readonly Checker[] = [
     name: 'bank',
     kind,
     about:
-      'Transfers between accounts conserve money: every read of all accounts has the same total (--total).',
+      'Transfers between accounts conserve money: every read of all accounts has the same total (--total), and no balance is negative (unless --overdraft).',
     vocabulary: { transfer: '', read: '' },
     options: {
       total: { type: 'json', about: 'The sum of all balances; defaults to the total of the first read' },
-      noOverdraft: { type: 'flag', default: false, about: 'A balance below zero is a violation' },
+      noOverdraft: { type: 'flag', default: true, about: 'A balance below zero is a violation' },
     },
     judge(history, { total, noOverdraft }) {
       if (total !== undefined && !Number.isSafeInteger(total)) {

@@ -10,6 +10,11 @@ import type { OptionSpec, ParsedArgs } from '../command.ts';
 export const dashed = (name: string): string =>
   name.replace(/[A-Z]/g, (letter) => `-${letter.toLowerCase()}`);
 
+/** The flag that turns off one that is on by default: `overdraft` for `no-overdraft`, and the other way round. */
+const opposite = (flag: string): string => (flag.startsWith('no-') ? flag.slice(3) : `no-${flag}`);
+
+const isOnByDefault = (option: CheckerOption): boolean => option.type === 'flag' && option.default;
+
 /** The options of all checkers, each once. */
 export function checkerOptions(): Record<string, OptionSpec> {
   const specs: Record<string, OptionSpec> = {};
@@ -20,6 +25,12 @@ export function checkerOptions(): Record<string, OptionSpec> {
         about,
         group: 'Checker options',
         ...(option.type !== 'flag' && operandOf(option)),
+      };
+      if (!isOnByDefault(option)) continue;
+      specs[opposite(dashed(name))] ??= {
+        about: `Turn off --${dashed(name)}, which is the default (${takersOf(name)})`,
+        group: 'Checker options',
+        conflicts: [dashed(name)],
       };
     }
   }
@@ -56,15 +67,16 @@ export function givenOptions(
   const values: Record<string, unknown> = {};
   const known = new Set([...checkers.values()].flatMap((entry) => Object.keys(entry.options)));
   for (const name of known) {
-    const flag = dashed(name);
-    if (!given.flag(flag)) continue;
+    const flag = [dashed(name), opposite(dashed(name))].find((candidate) => given.flag(candidate));
+    if (flag === undefined) continue;
     const option = Object.hasOwn(options, name) ? options[name] : undefined;
     if (option === undefined) {
       const flags = Object.keys(options).map((optionName) => `--${dashed(optionName)}`);
       const hint = flags.length === 0 ? 'It has no options.' : `Its options: ${flags.join(', ')}`;
       throw new UsageError(`--${flag} is not an option of ${checker}; it applies to ${takersOf(name)}`, hint);
     }
-    values[name] = option.type === 'flag' ? true : valueFrom(flag, option, given.text(flag) ?? '');
+    values[name] =
+      option.type === 'flag' ? flag === dashed(name) : valueFrom(flag, option, given.text(flag) ?? '');
   }
   return values;
 }

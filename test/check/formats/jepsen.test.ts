@@ -143,7 +143,7 @@ describe('values of jepsen.independent, which are pairs of a key and a value', (
 
 describe('mistakes', () => {
   test.each([
-    ['{:type :invoke, :f :read}', '1:1'],
+    ['{:type :invoke, :f :read}\n{:process 0, :type :ok, :f :read}', '1:1'],
     ['{:process 1.5, :type :invoke, :f :read}', '1:1'],
     ['{:process 0, :type :done, :f :read}', '1:1'],
     ['{:process 0, :type :invoke}', '1:1'],

@@ -48,12 +48,21 @@ test('a total may also be too high', () => {
   const violation = violationOf(bank([read({ a: 7, b: 3 }, 0), read({ a: 7, b: 6 }, 2)]));
   expect(evidenceOf(violation, 'bank')).toMatchObject({ total: 13, expected: 10 });
 });
-test('an overdraft is a violation only on request', () => {
+test('an overdraft is a violation unless it is allowed', () => {
   const history = [read({ a: 7, b: 3 }, 0), read({ a: -1, b: 11 }, 2)];
-  expect(bank(history).verdict).toBe('passed');
-  expect(bank(history, { noOverdraft: true }).verdict).toBe('failed');
+  expect(violationOf(bank(history)).message).toContain('account "a" overdrawn at -1');
+  expect(bank(history, { noOverdraft: false }).verdict).toBe('passed');
   const empty = [read({ a: 7, b: 3 }, 0), read({ a: 0, b: 10 }, 2)];
-  expect(bank(empty, { noOverdraft: true }).verdict).toBe('passed');
+  expect(bank(empty).verdict).toBe('passed');
+});
+test('a read with an unknown account is wrong, whatever its total', () => {
+  const history = [read({ a: 7, b: 3 }, 0), read({ a: 7, b: 2, c: 1 }, 2)];
+  expect(violationOf(bank(history)).message).toContain('unknown account "c"');
+});
+test('a balance of null is missing, and says nothing about the total', () => {
+  const verdict = bank([read({ a: 7, b: null }, 0), read({ a: 7, b: 3 }, 2)]);
+  expect(verdict).toMatchObject({ verdict: 'failed', wrong: 1, total: 10 });
+  expect(violationOf(verdict).message).toContain('lacked the balance of "b"');
 });
 test('a read without one of the accounts is wrong, whatever its total', () => {
   expect(bank([read({ a: 10, b: 0 }, 0), read({ a: 10 }, 2)])).toMatchObject({ verdict: 'failed', wrong: 1 });

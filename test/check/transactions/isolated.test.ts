@@ -230,9 +230,9 @@ test('checkers pass their options on', () => {
   expect(verdictOf('rw-register', stale, { level, assume: 'linearizable-keys' })).toBe('failed');
   expect(verdictOf('long-fork', registers('wx1', 'wy1', 'rx1 ry_', 'rx_ ry1'))).toBe('failed');
   const read: Operation = { process: 0, f: 'read', output: { a: -1 }, type: 'ok', call: 0, return: 1 };
-  expect(verdictOf('bank', [read], { total: -1 })).toBe('passed');
+  expect(verdictOf('bank', [read], { total: -1, noOverdraft: false })).toBe('passed');
   expect(verdictOf('bank', [read], { total: 2 })).toBe('failed');
-  expect(verdictOf('bank', [read], { total: -1, noOverdraft: true })).toBe('failed');
+  expect(verdictOf('bank', [read], { total: -1 })).toBe('failed');
   expect(() => verdictOf('bank', [read], { total: 'one' })).toThrow(RangeError);
   expect(verdictOf('unique-ids', [])).toBe('inconclusive');
   expect(verdictOf('set-full', [])).toBe('inconclusive');
