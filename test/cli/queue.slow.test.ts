@@ -5,6 +5,7 @@ import { once } from 'node:events';
 import { readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { Queue } from 'bullmq';
 import { assert, beforeAll, describe, expect, onTestFinished, test, vi } from 'vitest';
 import { loadScenario } from '../../sim/sweep/load/load.ts';
 import type { JobResult } from '../../sim/sweep/runner/job-data.ts';
@@ -81,7 +82,7 @@ describe.skipIf(!hasRedis)('a queue (skipped without redis-server)', { timeout: 
       batch.onStopped!(partial);
       return 'aborted';
     });
-    const working = workForQueue(url, { jobs: 1, signal: closing.signal, onTask() {} });
+    const working = workForQueue(url, { jobs: 1, signal: closing.signal, onTask() {}, onFailure() {} });
     const runner = await QueueRunner.open(url, () => {});
     onTestFinished(async () => {
       run.mockRestore();
@@ -94,6 +95,71 @@ describe.skipIf(!hasRedis)('a queue (skipped without redis-server)', { timeout: 
     const batch = { jobs, workers: 1, signal: interruption.signal, onResult, onStopped };
     expect(await runner.run(loading.loaded, batch)).toBe('aborted');
     expect([onResult.mock.calls, onStopped.mock.calls]).toEqual([[[1, hang]], [[partial]]]);
+  });
+
+  describe('a task that throws', () => {
+    const result = { outcome: { seed: '1' } } as JobResult;
+    const redis = (...words: string[]) => spawnSync('redis-cli', ['-p', String(port), ...words]);
+
+    /** Runs a sweep of one job. A worker in this process calls `attempt` in place of the job. */
+    async function sweep(attempt: () => void) {
+      write('throws.yaml', scenario('raft'));
+      const loading = await loadScenario(join(folder, 'throws.yaml'));
+      assert(loading.ok);
+      vi.spyOn(WorkerPool.prototype, 'run').mockImplementation(async (_, batch) => {
+        attempt();
+        batch.onResult(0, result);
+        return 'finished';
+      });
+      const [closing, onResult, failures] = [new AbortController(), vi.fn(), [] as number[]];
+      const onFailure = (_: unknown, count: number) => void failures.push(count);
+      const working = workForQueue(url, { jobs: 1, signal: closing.signal, onTask() {}, onFailure });
+      const runner = await QueueRunner.open(url, () => {});
+      const end = await runner
+        .run(loading.loaded, { jobs: [{ seed: '1' }], workers: 1, onResult })
+        .catch((error: Error) => error.message);
+      redis('config', 'set', 'maxmemory', '0');
+      runner.close();
+      closing.abort();
+      await working;
+      vi.restoreAllMocks();
+      return { end, failures, results: onResult.mock.calls };
+    }
+
+    const fail = () => {
+      throw new Error('no more threads');
+    };
+
+    test('is tried again', async () => {
+      const ended = await sweep(vi.fn().mockImplementationOnce(fail));
+      expect(ended).toEqual({ end: 'finished', failures: [1], results: [[0, result]] });
+    });
+
+    test('ends the sweep with its error after three attempts', async () => {
+      expect(await sweep(fail)).toEqual({ end: 'no more threads', failures: [1, 2, 3], results: [] });
+    });
+
+    test('ends the sweep even if no answer can be stored', async () => {
+      vi.spyOn(Queue.prototype, 'add').mockRejectedValue(new Error('too large'));
+      expect(await sweep(() => {})).toMatchObject({
+        end: expect.stringMatching(/failed 3 times: too large/),
+        failures: [1, 2, 3],
+      });
+    });
+
+    test('is answered once Redis has room again', async () => {
+      const fill = () => {
+        redis('config', 'set', 'maxmemory', '1');
+        setTimeout(() => redis('config', 'set', 'maxmemory', '0'), 500);
+      };
+      const ended = await sweep(vi.fn().mockImplementationOnce(fill));
+      expect(ended).toMatchObject({ end: 'finished', results: [[0, result]] });
+    });
+
+    test('ends the sweep if Redis stays full', async () => {
+      const { end } = await sweep(() => redis('config', 'set', 'maxmemory', '1'));
+      expect(end).toContain('OOM');
+    });
   });
 
   /** About 3,000 seeds. */

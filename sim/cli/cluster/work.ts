@@ -1,6 +1,7 @@
 /** `skerry cluster work`: performs runs for `skerry run --queue`. */
 import { counted } from '../../../reports/index.ts';
 import { badScenarios, UsageError } from '../../platform/usage-error.ts';
+import { attemptsMax } from '../../sweep/runner/queue/redis.ts';
 import { type WorkerRefusal, workForQueue } from '../../sweep/runner/queue/worker.ts';
 import { jobCount } from '../arguments.ts';
 import type { Command, CommandContext, ParsedArgs } from '../command.ts';
@@ -40,6 +41,8 @@ async function workCommand(given: ParsedArgs, { terminal, signal }: CommandConte
       if (task.sweep !== sweep) terminal.say(`running ${task.name}`);
       sweep = task.sweep;
     },
+    onFailure: ({ name }, attempt, { message }) =>
+      terminal.say(`a task of ${name} failed at attempt ${attempt} of ${attemptsMax}: ${message}`),
   }).catch((error) => {
     throw queueTrouble(error, url);
   });

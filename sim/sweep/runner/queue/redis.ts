@@ -17,6 +17,9 @@ export const stopKey = (sweep: string): string => `skerry:stop:${sweep}`;
 /** How often a busy worker looks for that key. */
 export const stopCheckMs = 250;
 
+/** How often a task that throws is tried, before its error ends the sweep. */
+export const attemptsMax = 3;
+
 /** Some jobs of a sweep. */
 export interface QueuedTask {
   /** Unique for each scenario and command. */
@@ -42,7 +45,7 @@ export type BatchAnswer = { readonly first: number } & (
       /** See `Batch.onStopped`. */
       readonly stopped: readonly JobResult[];
     }
-  /** The jobs could not be performed. */
+  /** The jobs could not be performed, not even at the last attempt. */
   | { readonly error: ErrorData }
 );
 

@@ -6,6 +6,7 @@ import type { Queue } from 'bullmq';
 import { pathsText } from '../../../platform/files-read.ts';
 import { version } from '../../../platform/installation.ts';
 import { relativePath } from '../../../platform/paths.ts';
+import { UsageError } from '../../../platform/usage-error.ts';
 import { stopWaitMs } from '../../../sandbox/threads/workers.ts';
 import type { Loaded } from '../../load/load.ts';
 import type { JobResult } from '../job-data.ts';
@@ -13,6 +14,7 @@ import type { JobBatch, JobRunner } from '../worker-pool.ts';
 import {
   aliveKey,
   answerQueue,
+  attemptsMax,
   type BatchAnswer,
   isReachable,
   openRedis,
@@ -29,6 +31,10 @@ const jobsPerTaskMax = 100;
 const tasksPerSweep = 200;
 const heartbeatMs = 5_000;
 const aliveS = 30;
+/** The pause before the second attempt at a task. It doubles for each further one. */
+const retryMs = 1_000;
+/** How long a task that has failed for good stays in Redis, if its sweep is no longer there to remove it. */
+const failedKeptS = 3_600;
 
 export class QueueRunner implements JobRunner {
   readonly #redis: RedisAccess;
@@ -47,7 +53,10 @@ export class QueueRunner implements JobRunner {
     return new QueueRunner(await openRedis(url), onIdle);
   }
 
-  /** Every job is reported once, even if several workers perform it. */
+  /**
+   * Every job is reported once, even if several workers perform it.
+   * @throws UsageError a task cannot be answered, or Redis refuses to store anything
+   */
   async run(loaded: Loaded, batch: JobBatch): Promise<'finished' | 'aborted'> {
     const { jobs, signal } = batch;
     if (signal?.aborted) return 'aborted';
@@ -81,21 +90,35 @@ export class QueueRunner implements JobRunner {
           }
           if (unanswered.size === 0) end();
         },
-        { connection, removeOnComplete: { count: 0 } },
+        { connection, removeOnComplete: { count: 0 }, maxStalledCount: Number.MAX_SAFE_INTEGER },
       ),
     );
     const abort = () => end();
     signal?.addEventListener('abort', abort, { once: true });
+    let areTasksLost = false;
+    let lastBeatMs = performance.now();
     const beat = async () => {
-      const isFirst = (await connection.getset(aliveKey(sweep), 'yes')) === null;
-      await connection.expire(aliveKey(sweep), aliveS);
       // Redis was restarted without its data, or out of reach for so long that workers have dropped tasks.
-      if (isFirst) await add(queue, [...unanswered.values()]);
+      if ((await connection.getset(aliveKey(sweep), 'yes')) === null) areTasksLost = true;
+      await connection.expire(aliveKey(sweep), aliveS);
+      // Redis may also evict single tasks and answers.
+      if (areTasksLost || (await queue.getJobCountByTypes('waiting', 'active', 'delayed')) === 0)
+        await add(queue, [...unanswered.values()]);
+      areTasksLost = false;
+      lastBeatMs = performance.now();
       if ((await queue.getWorkersCount()) === 0) this.#onIdle();
     };
-    const heart = setInterval(() => void beat().catch(() => {}), heartbeatMs);
+    const watch = async () => {
+      const failure = await failureIn(queue, sweep, unanswered);
+      if (failure === undefined) await beat();
+      else end(failure);
+    };
+    const onTrouble = (error: unknown) => {
+      if (isRefusal(error) && performance.now() - lastBeatMs > aliveS * 1000) end(explained(error));
+    };
+    const heart = setInterval(() => void watch().catch(onTrouble), heartbeatMs);
     try {
-      await beat();
+      await beat().catch((error) => end(isRefusal(error) ? explained(error) : error));
       await ended;
       if (unanswered.size === 0) return 'finished';
       if (batch.onStopped && isReachable(connection)) await this.#stopWorkers(queue, sweep, unanswered);
@@ -105,10 +128,10 @@ export class QueueRunner implements JobRunner {
       signal?.removeEventListener('abort', abort);
       if (isReachable(connection)) {
         // Workers drop what is left of the sweep.
-        await connection.del(aliveKey(sweep));
+        await connection.del(aliveKey(sweep)).catch(ignoreRefusal);
         await answers.close(true);
         const leftovers = silenced(new bullmq.Queue(answerQueue(sweep), { connection }));
-        await leftovers.obliterate({ force: true });
+        await leftovers.obliterate({ force: true }).catch(ignoreRefusal);
         await Promise.all([leftovers.close(), queue.close()]);
       }
     }
@@ -135,6 +158,38 @@ export class QueueRunner implements JobRunner {
   close(): void {
     this.#redis.connection.disconnect();
   }
+}
+
+/** Whether Redis has answered with an error, as it does when it is full or read-only. */
+const isRefusal = (error: unknown): error is Error => error instanceof Error && error.name === 'ReplyError';
+
+/** For tidying up, whose failure must not hide the outcome of the sweep. */
+function ignoreRefusal(error: unknown): void {
+  if (!isRefusal(error)) throw error;
+}
+
+const explained = ({ message }: Error): UsageError =>
+  new UsageError(
+    `Redis refuses to store the tasks of the sweep: ${message}`,
+    'Check that it accepts writes and has memory left (redis-cli info memory), and repeat the command.',
+  );
+
+/** The error of a task that has used up its attempts without an answer. Removes the failed tasks of the sweep. */
+async function failureIn(
+  queue: Queue<QueuedTask>,
+  sweep: string,
+  unanswered: ReadonlyMap<number, QueuedTask>,
+): Promise<UsageError | undefined> {
+  const failed = (await queue.getFailed()).filter((entry) => entry?.data.sweep === sweep);
+  await Promise.allSettled(failed.map((entry) => entry.remove()));
+  const lost = failed.find(({ data }) => unanswered.has(data.first));
+  return (
+    lost &&
+    new UsageError(
+      `a task of ${lost.name} failed ${attemptsMax} times: ${lost.failedReason}`,
+      'The workers have printed the error of each attempt. Remove its cause, and repeat the command.',
+    )
+  );
 }
 
 /** @throws Error the workers have read different versions of a file */
@@ -171,7 +226,13 @@ async function add(queue: Queue<QueuedTask>, tasks: readonly QueuedTask[]): Prom
     tasks.map((data) => ({
       name: data.name,
       data,
-      opts: { jobId: `${data.sweep}-${data.first}`, removeOnComplete: true, removeOnFail: true },
+      opts: {
+        jobId: `${data.sweep}-${data.first}`,
+        attempts: attemptsMax,
+        backoff: { type: 'exponential', delay: retryMs },
+        removeOnComplete: true,
+        removeOnFail: { age: failedKeptS },
+      },
     })),
   );
 }

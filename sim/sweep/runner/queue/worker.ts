@@ -10,6 +10,7 @@ import { WorkerPool } from '../worker-pool.ts';
 import {
   aliveKey,
   answerQueue,
+  attemptsMax,
   type BatchAnswer,
   isReachable,
   openRedis,
@@ -33,16 +34,21 @@ export interface WorkerRefusal {
 const lockMs = 15_000;
 const stalledCheckMs = 5_000;
 
+interface WorkOptions {
+  /** How many runs at a time. */
+  readonly jobs: number;
+  readonly signal: AbortSignal;
+  onTask(task: QueuedTask): void;
+  /** @param attempt counts from 1 to `attemptsMax`, over all workers */
+  onFailure(task: QueuedTask, attempt: number, error: Error): void;
+}
+
 /**
  * Performs tasks until `signal` is aborted, then finishes those that it has begun.
- * @param jobs how many runs at a time
  * @returns a refusal if a sweep needs another program
  * @throws QueueError the queue cannot be used
  */
-export async function workForQueue(
-  url: string,
-  options: { readonly jobs: number; readonly signal: AbortSignal; onTask(task: QueuedTask): void },
-): Promise<WorkerRefusal | undefined> {
+export async function workForQueue(url: string, options: WorkOptions): Promise<WorkerRefusal | undefined> {
   const { bullmq, connection } = await openRedis(url);
   const pools = Array.from({ length: options.jobs }, () => new WorkerPool());
   const idle = [...pools];
@@ -60,7 +66,11 @@ export async function workForQueue(
     // The command may have ended.
     if (!(await isNeeded())) return;
     if (!programs.has(task.sweep)) programs.set(task.sweep, programOf(task));
-    const program = await programs.get(task.sweep)!;
+    const program = await programs.get(task.sweep)!.catch((error) => {
+      // The next attempt loads it again.
+      programs.delete(task.sweep);
+      throw error;
+    });
     if (!('catalogue' in program)) {
       refusal = program;
       stop();
@@ -77,6 +87,11 @@ export async function workForQueue(
     const answer = await resultsOf(task, program, pool, ending.signal);
     clearInterval(checks);
     idle.push(pool);
+    if ('error' in answer) {
+      const [attempt, error] = [entry.attemptsMade + 1, new Error(answer.error.message)];
+      if (attempt < attemptsMax) throw error;
+      options.onFailure(task, attempt, error);
+    }
     if (!(await isNeeded())) return;
     const queue = getOrCreate(answers, task.sweep, () =>
       silenced(new bullmq.Queue<BatchAnswer>(answerQueue(task.sweep), { connection })),
@@ -94,6 +109,7 @@ export async function workForQueue(
       maxStalledCount: Number.MAX_SAFE_INTEGER,
     }),
   );
+  worker.on('failed', (entry, error) => entry && options.onFailure(entry.data, entry.attemptsMade, error));
   options.signal.addEventListener('abort', stop, { once: true });
   if (options.signal.aborted) stop();
   await stopped;
