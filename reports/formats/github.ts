@@ -5,6 +5,7 @@
 
 import { groupFailures, groupOf } from '../groups.ts';
 import { counted, duration } from '../numbers.ts';
+import { printable } from '../printable.ts';
 import { requestTable } from '../requests/table.ts';
 import { isGood, type Report, type Result, type Status, statusOf, statusTexts } from '../result.ts';
 import type { Reporter } from '../style.ts';
@@ -40,7 +41,27 @@ const annotation = (
   { file, line }: NonNullable<Result['location']>,
   title: string,
   text: string,
-): string => `::${level} file=${property(file)},line=${line},title=${property(title)}::${data(text)}`;
+): string => {
+  const heading = property(beginning(printable(title), titleLengthMax));
+  return `::${level} file=${property(file)},line=${line},title=${heading}::${data(abridged(printable(text)))}`;
+};
+
+/** GitHub's limits, in characters. It cuts off the end of a longer message. */
+const titleLengthMax = 255;
+const messageLengthMax = 4096;
+/** The room for the last lines of a long message, which have the command that replays the failure. */
+const endLengthMax = 1000;
+
+const beginning = (text: string, lengthMax: number): string =>
+  text.length <= lengthMax ? text : `${text.slice(0, lengthMax - 1).replace(/\p{Surrogate}$/u, '')}…`;
+
+/** Leaves out the middle of a message that is too long. */
+function abridged(text: string): string {
+  if (text.length <= messageLengthMax) return text;
+  const at = text.indexOf('\n', text.length - endLengthMax);
+  const end = at < 0 ? '' : text.slice(at);
+  return `${beginning(text, messageLengthMax - end.length)}${end}`;
+}
 
 /** GitHub shows ten errors for each step, which one finding must not use up. */
 const linesMax = 3;

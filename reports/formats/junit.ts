@@ -1,6 +1,7 @@
-/** JUnit XML, which most CI systems display: one test case for each finding, and for each scenario without a new one. */
+/** JUnit XML, which most CI systems display: one test case for each scenario, and a skipped one for each finding that does not fail it. */
 
 import { groupOf } from '../groups.ts';
+import { counted } from '../numbers.ts';
 import { printable } from '../printable.ts';
 import { isGood, type Report, type Result, statusOf } from '../result.ts';
 import type { Reporter } from '../style.ts';
@@ -39,22 +40,24 @@ interface TestCase {
   readonly text: string;
 }
 
+/** The case of the scenario has the same name whatever its outcome, because CI systems keep its history by that name. */
 function casesOf(result: Result): TestCase[] {
   const [status, { scenario: name }] = [statusOf(result), result.sweep];
-  const findings = result.findings.filter(
-    ({ cause }) => cause && result.scenario.expect.verdict === 'passed',
-  );
-  const cases = findings.map((finding): TestCase => {
-    const { title, state, headline, reason } = groupOf(result, finding);
-    return {
-      result,
-      name: `${name}: ${title}`,
-      element: state === 'new' ? 'failure' : 'skipped',
-      message: reason === undefined ? headline : `accepted: ${reason}`,
-      text: findingText(result, finding, plainStyle),
-    };
-  });
-  if (status === 'failed' && cases.some(({ element }) => element === 'failure')) return cases;
+  const findings = result.findings
+    .filter(({ cause }) => cause && result.scenario.expect.verdict === 'passed')
+    .map((finding) => ({ ...groupOf(result, finding), text: findingText(result, finding, plainStyle) }));
+  const failures = findings.filter(({ state }) => state === 'new');
+  const cases = findings
+    .filter(({ state }) => state !== 'new')
+    .map(({ title, headline, reason, text }): TestCase => {
+      const message = reason === undefined ? headline : `accepted: ${reason}`;
+      return { result, name: `${name}: ${title}`, element: 'skipped', message, text };
+    });
+  if (status === 'failed' && failures.length > 0) {
+    const more = failures.length > 1 ? ` (and ${counted(failures.length - 1, 'other finding')})` : '';
+    const text = failures.map((failure) => `${failure.title}\n${failure.text}`).join('\n\n');
+    return [{ result, name, element: 'failure', message: `${failures[0]!.headline}${more}`, text }, ...cases];
+  }
   const text = resultText(result, plainStyle);
   if (isGood(status)) {
     const isTelling = status === 'found' || [...caveatLines(result), ...coveredLines(result)].length > 0;

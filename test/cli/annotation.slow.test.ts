@@ -1,7 +1,8 @@
+import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { readOnlyStore, scenario, workplace } from './skerry.ts';
 
-const { write, skerry } = workplace();
+const { folder, write, skerry, start } = workplace();
 
 test('GitHub annotations point to the code that threw or asserted, or to the scenario', {
   timeout: 60_000,
@@ -36,3 +37,26 @@ test('GitHub annotations point to the code that threw or asserted, or to the sce
     '::error file=throws.mjs,line=4',
   ]);
 });
+
+test.each(['GITHUB_WORKSPACE', '.git'])(
+  'in a monorepo, paths count from %s',
+  { timeout: 60_000 },
+  async (root) => {
+    const workload = '{ type: kv, clients: 1, rate: 20, keys: 1, puts: 0, cas: 0, deletes: 0 }';
+    const repository = root === '.git' ? 'checkout' : 'workspace';
+    if (root === '.git') write('checkout/.git/HEAD', '');
+    write(`${repository}/packages/store/throws.mjs`, readOnlyStore('null.field'));
+    write(`${repository}/apps/shop/lies.mjs`, readOnlyStore('7'));
+    write(`${repository}/apps/shop/lies.yaml`, scenario('./lies.mjs', { workload }));
+    write(`${repository}/apps/shop/throws.yaml`, scenario('../../packages/store/throws.mjs', { workload }));
+    const { out } = await start(
+      'run . --seed 1 --jobs 1 --no-shrink --reporter github'.split(' '),
+      { GITHUB_WORKSPACE: join(folder, root === '.git' ? 'elsewhere' : repository) },
+      `${repository}/apps/shop`,
+    ).ended;
+    expect(out.match(/(?<=^::error file=)[^,]+/gm)).toEqual([
+      'apps/shop/lies.yaml',
+      'packages/store/throws.mjs',
+    ]);
+  },
+);

@@ -67,6 +67,36 @@ test('GitHub: one annotation on one line', () => {
   expect(line).toMatch(/^::error file=a%2Cb%3Ac\.yaml,line=1,title=[^:,]+::[^\n]+%0A[^\n]+$/);
 });
 
+/** The report, with the cause that a sweep gives its finding and with another message. */
+function withMessage(message: string): Report {
+  const [result] = report.results;
+  const [finding] = result!.findings;
+  const violations = [{ check: 'assertions', message, about: {} }];
+  const cause = { name: message, identity: { kind: 'assertion', details: [] }, severity: 'data' };
+  const changed = { replay: finding!.replay, outcome: { ...finding!.outcome, violations }, cause };
+  return { ...report, results: [{ ...result!, findings: [changed as never] }] };
+}
+
+test('GitHub: a long message stays within the limits, and keeps the command that replays it', () => {
+  const [, heading, message] = text('github', withMessage('100% 😀 '.repeat(2000)))
+    .split('::')
+    .map(decodeURIComponent);
+  expect(heading!.split('title=')[1]!.length).toBeLessThanOrEqual(255);
+  expect(message!.length).toBeLessThanOrEqual(4096);
+  expect(message).toMatch(/…\n.*skerry replay/s);
+  expect(message).not.toMatch(/\p{Surrogate}/u);
+});
+
+test('JUnit: a case has the same name whether it passes or fails', () => {
+  const namesIn = (given: Report) => text('junit', given).match(/<testcase classname="[^"]*" name="[^"]*"/g);
+  const [result] = report.results;
+  const sweep = { ...result!.sweep, outcomes: [], verdict: 'passed', expected: true } as const;
+  const passing = { ...report, results: [{ ...result!, sweep, findings: [] }] };
+  expect(text('junit', passing)).toContain('failures="0" errors="0"');
+  expect(text('junit', withMessage('wrong'))).toContain('failures="1"');
+  expect(namesIn(withMessage('wrong'))).toEqual(namesIn(passing));
+});
+
 test('Markdown: a table and a diagram', () => {
   expect(text('markdown')).toMatch(/^\| ❌ failed \| a\/&#60;[^|\n]*\| 1 seed \| 1\.5s \|$/m);
   expect(text('markdown')).toContain('```mermaid\nsequenceDiagram\n');

@@ -1,15 +1,35 @@
 /** The line to which an annotation points. */
-import { existsSync, readFileSync } from 'node:fs';
-import { isAbsolute } from 'node:path';
+import { existsSync, readFileSync, realpathSync } from 'node:fs';
+import { dirname, join, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { conflictingLines } from '../../../reports/requests/table.ts';
-import { expectedIn, type Result } from '../../../reports/result.ts';
+import { expectedIn, type Report, type Result } from '../../../reports/result.ts';
 import type { Outcome, SourceLocation } from '../../engine/index.ts';
-import { relativePath } from '../../platform/paths.ts';
+import { isInFolder, relativePath } from '../../platform/paths.ts';
 
 type Location = NonNullable<Result['location']>;
 
-/** Adds the line of a result, and the lines of each of its findings. */
+/**
+ * The folder from which GitHub counts paths, whichever folder a step runs in. A container may lack the variable or have
+ * the files elsewhere, and then it is the root of the repository.
+ */
+function workspace(): string {
+  const named = process.env.GITHUB_WORKSPACE;
+  if (named && existsSync(named) && isInFolder('.', realpathSync(named))) return realpathSync(named);
+  for (let folder = process.cwd(); folder !== dirname(folder); folder = dirname(folder))
+    if (existsSync(join(folder, '.git'))) return folder;
+  return process.cwd();
+}
+
+const inWorkspace = (path: string): string => relativePath(workspace(), resolve(path));
+
+/** Gives the file of accepted findings its path in the workspace. */
+export const withWorkspacePaths = ({ absent, ...report }: Report): Report => ({
+  ...report,
+  ...(absent && { absent: { ...absent, acceptedFindings: inWorkspace(absent.acceptedFindings) } }),
+});
+
+/** Adds the line of a result, and the lines of each of its findings. Their paths count from the workspace. */
 export function withLocations(result: Result): Result {
   const isExpected = expectedIn(result);
   const findings = result.findings.map((finding) => {
@@ -49,14 +69,15 @@ function locate({ sweep, scenario }: Result, outcome: Outcome | undefined): Loca
       .split(/[^\w-]+/)
       .includes(violation?.check ?? '#');
   const check = lines.slice(start).findIndex(namesCheck);
-  return { file: sweep.file, line: start + Math.max(0, check) + 1 };
+  return { file: inWorkspace(sweep.file), line: start + Math.max(0, check) + 1 };
 }
 
 /** Matches a key in YAML, JSON and modules alike. */
 const key = (name: string): RegExp => new RegExp(`^\\s*"?${name}"?:`);
 
 function inProject({ file: path, line }: SourceLocation): Location | undefined {
-  const file = relativePath('.', path.startsWith('file:') ? fileURLToPath(path) : path);
-  const isOwn = !isAbsolute(file) && !/^\.\.\/|node_modules\//.test(file) && existsSync(file);
+  const local = path.startsWith('file:') ? fileURLToPath(path) : path;
+  const file = inWorkspace(local);
+  const isOwn = isInFolder(local, workspace()) && !file.includes('node_modules/') && existsSync(local);
   return isOwn ? { file, line } : undefined;
 }

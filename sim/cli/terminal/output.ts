@@ -18,7 +18,7 @@ import type { LoadedResult } from '../../sweep/pages/page.ts';
 import { pageDefault, reporting } from '../arguments.ts';
 import type { OptionSpec, ParsedArgs } from '../command.ts';
 import { writeInto } from '../write.ts';
-import { withLocations } from './location.ts';
+import { withLocations, withWorkspacePaths } from './location.ts';
 import type { Terminal } from './terminal.ts';
 
 /** Written to a file, never printed. */
@@ -122,7 +122,10 @@ export class ResultPrinter {
       ...masked(about),
     };
     const shown = { ...report, results: this.#shown };
-    this.#tell((reporter, style) => reporter.end(reporter.isForPrograms ? report : shown, style));
+    this.#tell((reporter, style) => {
+      const reported = reporter.isForPrograms ? report : shown;
+      return reporter.end(reporter.name === 'github' ? withWorkspacePaths(reported) : reported, style);
+    });
     // A file that cannot be written must not cost the others.
     const errors: unknown[] = [];
     for (const { path, parts, reporter } of this.#files) {

@@ -48,7 +48,8 @@ test('each race is one finding, the harmless one last, in all reporters', async 
       ['error', 'warning'].flatMap((level) => [4, 6].map((line) => `::${level} file=api.mjs,line=${line}`)),
     ),
   );
-  expect(read('out.junit').match(/<(failure|skipped)/g)).toEqual(['<failure', '<failure', '<skipped']);
+  expect(read('out.junit').match(/<(failure|skipped)/g)).toEqual(['<failure', '<skipped']);
+  expect(read('out.junit')).toMatch(/<failure message="[^"]*\(and 1 other finding\)"/);
   expect(read('out.markdown')).toContain('| warning | harmless race condition in DELETE /draft |');
 });
 
