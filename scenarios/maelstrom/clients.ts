@@ -4,8 +4,9 @@ import { type Host, type HostId, Refused, TimedOut } from '../../protocols/host.
 import type { IdClient } from '../../protocols/ids/main.ts';
 import type { Protocol } from '../../protocols/protocol.ts';
 import { eventLogClient, transactionalClient } from './contracts.ts';
-import { type Body, isDefinite, type MaelstromWire } from './messages.ts';
-import { numberOf, type Request } from './requests.ts';
+import { type Body, type Envelope, isDefinite, type MaelstromWire } from './messages.ts';
+import { anything, flawIn, malformedReply } from './replies.ts';
+import { answered, numberOf, type Request } from './requests.ts';
 import { serviceHost } from './services.ts';
 
 export const requestClients = clientKind<Request>('maelstrom');
@@ -30,11 +31,11 @@ class ReplyError extends Refused {
 function connect(host: Host<MaelstromWire>, servers: readonly HostId[], { timeout }: ClientOptions): Request {
   const nodes = servers.filter((server) => server !== serviceHost.id);
   const node = nodes[(Number(/\d+$/.exec(host.id)?.[0] ?? 1) - 1) % nodes.length]!;
-  const waiting = new Map<unknown, (reply: Body) => void>();
+  const waiting = new Map<unknown, (reply: Envelope) => void>();
   // Not only from that node: it may have passed the request on.
-  host.on('message', ({ body }) => waiting.get(body.in_reply_to)?.(body));
+  host.on('message', (reply) => waiting.get(reply.body.in_reply_to)?.(reply));
   const started = host.clock.sleep(startMs);
-  return async (type, fields = {}) => {
+  return async (type, fields = {}, replyFields = {}) => {
     await started;
     const msg_id = host.random.below(2 ** 31, 'msg_id') + 1;
     const reply = await new Promise<Body>((resolve, reject) => {
@@ -42,7 +43,9 @@ function connect(host: Host<MaelstromWire>, servers: readonly HostId[], { timeou
         waiting.delete(msg_id);
         reject(new TimedOut(`no answer to ${type}`));
       });
-      waiting.set(msg_id, (body) => {
+      waiting.set(msg_id, ({ src, body }) => {
+        const flaw = body.type === 'error' ? undefined : flawIn(body, type, replyFields);
+        if (flaw !== undefined) throw malformedReply(src, type, body, flaw);
         timer.cancel();
         waiting.delete(msg_id);
         resolve(body);
@@ -77,7 +80,7 @@ export const clients: Protocol['clients'] = {
         unless(
           keyMissing,
           null,
-          request('read', { key: numberOf(key) }).then(({ value }) => value as never),
+          answered(request, 'read', ['value', anything], { key: numberOf(key) }) as Promise<never>,
         ),
       put: async (key, value) => void (await request('write', { key: numberOf(key), value })),
       cas: (key, from, to) =>
@@ -94,6 +97,6 @@ export const clients: Protocol['clients'] = {
   /** Of the workload `unique-ids`. */
   ids(host: Host<MaelstromWire>, servers: readonly HostId[], options: ClientOptions): IdClient {
     const request = connect(host, servers, options);
-    return { generate: async () => (await request('generate')).id as string };
+    return { generate: async () => (await answered(request, 'generate', ['id', anything])) as string };
   },
 };

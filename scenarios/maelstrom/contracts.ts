@@ -6,14 +6,19 @@ import type {
   TransactionalClient,
 } from '../../protocols/contracts/index.ts';
 import { keyName } from '../../sim/engine/scenario/catalogue/key-writes.ts';
+import { anything, integer, listOf, mapOf, tupleOf } from './replies.ts';
 import { answered, numberOf, type Request } from './requests.ts';
+
+const stepsShape = listOf(tupleOf(anything, anything, anything), 'a list of [function, key, value]');
+const logsShape = mapOf(listOf(tupleOf(integer, anything), 'a list'), 'a map of lists of [offset, message]');
+const offsetsShape = mapOf(integer, 'a map of whole numbers');
 
 /** Of the workloads `txn-list-append` and `txn-rw-register`. */
 export const transactionalClient = (request: Request): TransactionalClient => ({
   async execute(steps) {
     const txn = steps.map(([f, key, value]) => [f, numberOf(key), value]);
-    const results = await answered(request, 'txn', 'txn', { txn });
-    // The check reports an answer of any other shape.
+    const results = await answered(request, 'txn', ['txn', stepsShape], { txn });
+    // The check reports steps that differ from those of the request.
     const names = new Map<unknown, string>(steps.map(([, key]) => [numberOf(key), key]));
     const named = (step: unknown) =>
       Array.isArray(step) && names.has(step[1]) ? step.with(1, names.get(step[1])) : step;
@@ -30,7 +35,7 @@ const byLog = (offsets: Offsets): Offsets =>
   Object.fromEntries(Object.entries(offsets).map(([partition, offset]) => [logOf(partition), offset]));
 
 async function poll(request: Request, offsets: Offsets): Promise<LoggedEvent[]> {
-  const logs = await answered(request, 'poll', 'msgs', { offsets: byLog(offsets) });
+  const logs = await answered(request, 'poll', ['msgs', logsShape], { offsets: byLog(offsets) });
   const names = new Map(Object.keys(offsets).map((partition) => [logOf(partition), partition]));
   return Object.entries(logs as Record<string, [offset: number, message: unknown][] | null>).flatMap(
     ([log, messages]) => {
@@ -52,7 +57,9 @@ function consumer(request: Request): LogConsumer {
   return {
     async join(partitions) {
       const keys = partitions.map(logOf);
-      const committed = (await answered(request, 'list_committed_offsets', 'offsets', { keys })) as Offsets;
+      const committed = (await answered(request, 'list_committed_offsets', ['offsets', offsetsShape], {
+        keys,
+      })) as Offsets;
       next = Object.fromEntries(partitions.map((partition) => [partition, committed[logOf(partition)] ?? 0]));
     },
     async poll() {
@@ -71,7 +78,7 @@ function consumer(request: Request): LogConsumer {
 /** Of the workload `kafka`. */
 export const eventLogClient = (request: Request): EventLogClient => ({
   send: async (partition, msg) =>
-    (await answered(request, 'send', 'offset', { key: logOf(partition), msg })) as number,
+    (await answered(request, 'send', ['offset', integer], { key: logOf(partition), msg })) as number,
   read: (partition, offset) => poll(request, { [partition]: offset }),
   consumer: () => consumer(request),
 });

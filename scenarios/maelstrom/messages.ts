@@ -25,3 +25,9 @@ export const isDefinite = ({ code }: Body): boolean => definite.includes(code);
 
 /** After the last request, nodes are left alone for this long. Then clients read for the last time. */
 export const quietMs = 10_000;
+
+export const excerpt = (line: string): string => (line.length > 200 ? `${line.slice(0, 200)}…` : line);
+
+/** An error without a stack, which would point to where the mistake was noticed and not to the program. */
+export const programMistake = (message: string): Error =>
+  Object.assign(new Error(message), { stack: `Error: ${message}` });

@@ -4,8 +4,9 @@
  */
 import { DurableValue, writeJson } from '../../protocols/building-blocks/durable-value.ts';
 import type { Host } from '../../protocols/host.ts';
-import { same } from '../../sim/check/plain.ts';
+import { askReplicas, emptyReplicas, type Replica } from './last-write-wins.ts';
 import type { Body, Envelope, MaelstromWire } from './messages.ts';
+import { applied, type Entries } from './store.ts';
 
 export const serviceHost = { prefix: 'services', id: 'services1' } as const;
 
@@ -13,11 +14,10 @@ const names: readonly string[] = ['lin-kv', 'seq-kv', 'lww-kv', 'lin-tso'];
 
 export const isService = (name: string): boolean => names.includes(name);
 
-/** The values of a store, by keys as JSON. */
-type Entries = Readonly<Record<string, unknown>>;
-
 interface State {
   readonly stores: Readonly<Record<string, Entries>>;
+  /** Of `lww-kv`. */
+  readonly replicas?: readonly Replica[];
   /** The next timestamp of `lin-tso`. */
   readonly timestamp: number;
 }
@@ -27,7 +27,7 @@ interface Version {
   readonly entries: Entries;
 }
 
-/** Requests to `seq-kv` and `lww-kv` may see one of this many last versions. */
+/** Requests to `seq-kv` may see one of this many last versions. */
 const versionsMax = 32;
 
 export async function services(host: Host<MaelstromWire>): Promise<void> {
@@ -42,8 +42,8 @@ export async function services(host: Host<MaelstromWire>): Promise<void> {
   const seen = new Map<string, number>();
 
   /**
-   * `lin-kv` is linearizable, `seq-kv` sequentially consistent; `lww-kv` only guarantees that all see the last write finally. Any
-   * request that would not change an old version may be answered from it: also a failed cas, or a write of the same value.
+   * `lin-kv` is linearizable, `seq-kv` sequentially consistent. Any request that would not change an old version may be answered from
+   * it: also a failed cas, or a write of the same value.
    */
   function versionFor({ src, dest, body }: Envelope): Version {
     const newest = { number: 0, entries: state.latest.stores[dest] ?? {} };
@@ -53,24 +53,29 @@ export async function services(host: Host<MaelstromWire>): Promise<void> {
     const possible = versions.filter(({ number }) => number >= since);
     const back = dest === 'lin-kv' ? 0 : host.random.below(possible.length, 'stale read');
     const old = possible.at(-1 - back)!;
-    const mayBeOld =
-      dest === 'seq-kv' ? applied(old.entries, body).entries === undefined : body.type === 'read';
-    return mayBeOld ? old : versions.at(-1)!;
+    return applied(old.entries, body).entries === undefined ? old : versions.at(-1)!;
   }
 
   function replyTo(envelope: Envelope): Body {
     const { src, dest, body } = envelope;
-    const { stores, timestamp } = state.latest;
+    const { stores, timestamp, replicas = emptyReplicas } = state.latest;
     if (dest === 'lin-tso') {
-      state.set({ stores, timestamp: timestamp + 1 });
+      if (body.type !== 'ts') return { type: 'error', code: 10, text: `there is no request ${body.type}` };
+      state.set({ ...state.latest, timestamp: timestamp + 1 });
       return { type: 'ts_ok', ts: timestamp };
+    }
+    if (dest === 'lww-kv') {
+      const after = askReplicas(replicas, body, host.random);
+      if (after.replicas.some((replica, at) => replica !== replicas[at]))
+        state.set({ ...state.latest, replicas: after.replicas });
+      return after.reply;
     }
     let { number, entries } = versionFor(envelope);
     const result = applied(entries, body);
     if (result.entries !== undefined) {
       [number, entries] = [number + 1, result.entries];
       recent.set(dest, [...recent.get(dest)!, { number, entries }].slice(-versionsMax));
-      state.set({ stores: { ...stores, [dest]: entries }, timestamp });
+      state.set({ ...state.latest, stores: { ...stores, [dest]: entries } });
     }
     seen.set(`${src} ${dest}`, number);
     return result.reply;
@@ -85,29 +90,4 @@ export async function services(host: Host<MaelstromWire>): Promise<void> {
     host.send(envelope.src, 'message', { src: envelope.dest, dest: envelope.src, body });
   };
   for (const envelope of early) serve(envelope);
-}
-
-/** Applies a request to a store. `entries` are the new ones, if it changes any. */
-function applied(entries: Entries, body: Body): { readonly reply: Body; readonly entries?: Entries } {
-  const key = JSON.stringify(body.key);
-  const isPresent = Object.hasOwn(entries, key);
-  const failed = (code: number, text: string) => ({ reply: { type: 'error', code, text } });
-  const stored = (value: unknown) => ({
-    reply: { type: `${body.type}_ok` },
-    ...(!(isPresent && same(entries[key], value)) && { entries: { ...entries, [key]: value } }),
-  });
-  switch (body.type) {
-    case 'read':
-      return isPresent
-        ? { reply: { type: 'read_ok', value: entries[key] } }
-        : failed(20, 'key does not exist');
-    case 'write':
-      return stored(body.value);
-    case 'cas':
-      if (!isPresent && body.create_if_not_exists !== true) return failed(20, 'key does not exist');
-      if (!isPresent || same(entries[key], body.from)) return stored(body.to);
-      return failed(22, `expected ${JSON.stringify(body.from)}, but had ${JSON.stringify(entries[key])}`);
-    default:
-      return failed(10, `there is no request ${body.type}`);
-  }
 }

@@ -1,12 +1,12 @@
 /** The topologies that Maelstrom suggests to the nodes of its broadcast workload. */
 import type { HostId } from '../../protocols/host.ts';
 
-export const topologies = ['grid', 'line', 'total', 'tree2', 'tree3', 'tree4'] as const;
+export const topologies = ['grid', 'line', 'total', 'tree', 'tree2', 'tree3', 'tree4'] as const;
 
 /** The neighbors of each node. Every topology is connected, and its links go both ways. */
 export function neighborsOf(nodes: readonly HostId[], topology: string): Record<HostId, HostId[]> {
   const columns = Math.ceil(Math.sqrt(nodes.length));
-  const branches = Number(topology.replace('tree', ''));
+  const branches = Number(topology.replace('tree', '') || 2);
   const isLinked = (a: number, b: number): boolean => {
     const [low, high] = [Math.min(a, b), Math.max(a, b)];
     if (low === high) return false;

@@ -9,6 +9,7 @@ import { defineWorkload } from '../../sim/engine/scenario/catalogue/workload.ts'
 import { deadline } from '../general/workload.ts';
 import { requestClients } from './clients.ts';
 import { quietMs } from './messages.ts';
+import { anything, integer, list } from './replies.ts';
 import { answered, type Request } from './requests.ts';
 
 const writesUntil = deadline(
@@ -59,7 +60,7 @@ const echo = defined({
   choose: (context) => ({ f: 'echo', value: `please echo ${context.fresh()}` }),
   perform:
     (request) =>
-    async ({ value }) => ({ value: await answered(request, 'echo', 'echo', { echo: value }) }),
+    async ({ value }) => ({ value: await answered(request, 'echo', ['echo', anything], { echo: value }) }),
 });
 
 /** Elements that are added on one node, and must reach all. */
@@ -79,7 +80,7 @@ const createSetWorkload = (
     perform:
       (request) =>
       async ({ f, value }) => {
-        if (f === 'read') return { value: await read(request) };
+        if (f === 'read') return { value: (await read(request)) ?? [] };
         await add(request, value);
         return {};
       },
@@ -89,14 +90,14 @@ const broadcast = createSetWorkload(
   'broadcast',
   'messages that must reach all nodes, and reads of those that a node has seen',
   (request, message) => request('broadcast', { message }),
-  (request) => answered(request, 'read', 'messages'),
+  (request) => answered(request, 'read', ['messages', list]),
 );
 
 const growOnlySet = createSetWorkload(
   'g-set',
   'adding elements to a set, and reading it',
   (request, element) => request('add', { element }),
-  (request) => answered(request, 'read', 'value'),
+  (request) => answered(request, 'read', ['value', list]),
 );
 
 const createCounterWorkload = (
@@ -114,7 +115,7 @@ const createCounterWorkload = (
     perform:
       (request) =>
       async ({ f, value }) => {
-        if (f === 'read') return { value: await answered(request, 'read', 'value') };
+        if (f === 'read') return { value: await answered(request, 'read', ['value', integer]) };
         await request('add', { delta: value });
         return {};
       },

@@ -123,10 +123,15 @@ export class ParsedArgs {
     );
   }
 
-  /** The same options for another command, as far as it has them. */
-  for(command: Command, positional: readonly string[]): ParsedArgs {
+  /** The same options for another command, as far as it has them, and `more`. */
+  for(
+    command: Command,
+    positional: readonly string[],
+    more: Readonly<Record<string, string>> = {},
+  ): ParsedArgs {
     const values = [...this.#values].filter(([name]) => Object.hasOwn(command.options, name));
-    return new ParsedArgs(command, positional, new Map(values));
+    const added = Object.entries(more).map(([name, value]) => [name, [value]] as const);
+    return new ParsedArgs(command, positional, new Map([...values, ...added]));
   }
 }
 

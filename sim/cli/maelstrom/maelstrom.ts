@@ -2,27 +2,36 @@
 import { existsSync } from 'node:fs';
 import { basename, resolve } from 'node:path';
 import { createInterface } from 'node:readline';
+import { topologies } from '../../../scenarios/maelstrom/topology.ts';
 import { faultKinds } from '../../engine/scenario/faults/kinds.ts';
 import { UsageError, unwritable } from '../../platform/usage-error.ts';
 import { isGoBinary } from '../../programs/commands/go.ts';
 import { writeWithFolder } from '../../sandbox/modules/whole-file.ts';
+import { positiveCount } from '../arguments.ts';
 import { parseOptionValues, protocolNamed } from '../cluster/servers.ts';
 import type { Command, CommandContext, ParsedArgs } from '../command.ts';
 import { type ExitCode, exitCodes } from '../exit.ts';
 import { protocolOption } from '../options.ts';
 import { run } from '../run/run.ts';
-import { formatScenario, topologies, workloadNames, workloadOf } from './scenario.ts';
+import { formatScenario, workloadNames, workloadOf } from './scenario.ts';
 
 const folder = '.skerry/maelstrom';
 
 /** Options of `skerry run` that make sense here, too. */
 const runOptions = ['seed', 'seeds', 'jobs', 'reporter', 'no-shrink', 'check-determinism'];
 
+const ofJepsen = { about: "Ignored: it is for Jepsen's real machines", hidden: true };
+
 export const maelstromTest: Command = {
   name: 'maelstrom test',
-  takes: '-w WORKLOAD --bin PROGRAM',
+  takes: '-w WORKLOAD --bin PROGRAM [argument …]',
   options: {
-    workload: { value: 'NAME', short: 'w', about: workloadNames.join(', '), example: 'broadcast' },
+    workload: {
+      value: 'NAME',
+      short: 'w',
+      about: `${workloadNames.join(', ')}. Default: lin-kv`,
+      example: 'broadcast',
+    },
     bin: {
       value: 'PROGRAM',
       about:
@@ -30,9 +39,18 @@ export const maelstromTest: Command = {
       example: 'node.js',
     },
     'node-count': { value: 'N', about: 'The number of nodes. Default: 5', example: '5' },
+    nodes: { value: 'NAMES', about: 'As many nodes as names, separated by commas', example: 'n1,n2,n3' },
+    node: { value: 'NAME', short: 'n', about: 'One more node', repeatable: true, hidden: true },
+    'nodes-file': { value: 'PATH', about: 'As many nodes as the file has names', hidden: true },
+    'test-count': {
+      value: 'N',
+      about: 'The number of runs, as --seeds',
+      example: '5',
+      conflicts: ['seed', 'seeds'],
+    },
     'time-limit': {
       value: 'SECONDS',
-      about: 'How long clients write, in virtual time. Default: 20',
+      about: 'How long clients write, in virtual time. Default: 60',
       example: '20',
     },
     rate: { value: 'N', about: 'Requests per second, across all clients. Default: 5', example: '100' },
@@ -67,8 +85,9 @@ export const maelstromTest: Command = {
       example: 'tree3',
     },
     'consistency-models': {
-      value: 'LEVEL',
-      about: 'For transactions: the isolation level to check. Default: strict-serializable',
+      value: 'LEVELS',
+      about:
+        'For transactions: the isolation levels to check, separated by commas. Default: strict-serializable',
       example: 'read-committed',
     },
     availability: {
@@ -93,6 +112,13 @@ export const maelstromTest: Command = {
         { about: 'Ignored: the HTML report of a failure always shows this', hidden: true },
       ]),
     ),
+    ...Object.fromEntries([
+      ...['leave-db-running', 'logging-json', 'no-ssh', 'strict-host-key-checking'].map((name) => [
+        name,
+        ofJepsen,
+      ]),
+      ...['username', 'password', 'ssh-private-key'].map((name) => [name, { ...ofJepsen, value: 'TEXT' }]),
+    ]),
     ...Object.fromEntries(
       runOptions.map((name) => [name, { ...run.options[name]!, group: 'As in skerry run' }]),
     ),
@@ -105,7 +131,7 @@ export const maelstromTest: Command = {
     ],
   ],
   details: `Runs unmodified Gossip Glomers solutions and other Maelstrom nodes on simulated machines. The scenario is written \
-to ${folder}, where you can change it and run it again.`,
+to ${folder}, where you can change it and run it again. The program gets the arguments; put -- before them if one begins with a dash.`,
   run: testCommand,
 };
 
@@ -118,7 +144,6 @@ export const maelstromNode: Command = {
 };
 
 async function testCommand(given: ParsedArgs, context: CommandContext): Promise<ExitCode> {
-  given.atMost(0);
   const workload = workloadOf(given);
   const bin = given.text('bin');
   if (bin === undefined)
@@ -131,7 +156,8 @@ async function testCommand(given: ParsedArgs, context: CommandContext): Promise<
   const program = basename(resolve(bin)).replace(/\.\w+$/, '');
   const file = `${folder}/${program === workload ? '' : `${program}-`}${workload}.yaml`;
   await writeWithFolder(file, formatScenario(workload, bin, file, given)).catch(unwritable(file));
-  return run.run(given.for(run, [file]), context);
+  const seeds = positiveCount('test-count', given.text('test-count'));
+  return run.run(given.for(run, [file], seeds === undefined ? {} : { seeds: String(seeds) }), context);
 }
 
 /** Runs until Maelstrom closes the standard input. */

@@ -2,13 +2,15 @@
 import { dirname } from 'node:path';
 import { catalogue } from '../../../scenarios/catalogue.ts';
 import { serviceHost } from '../../../scenarios/maelstrom/services.ts';
-import { isolationLevels } from '../../check/index.ts';
+import { topologies } from '../../../scenarios/maelstrom/topology.ts';
 import { faultKinds } from '../../engine/scenario/faults/kinds.ts';
 import { numbered } from '../../engine/scenario/hosts.ts';
 import { relativePath } from '../../platform/paths.ts';
 import { UsageError } from '../../platform/usage-error.ts';
 import { near, quoted } from '../arguments.ts';
 import type { ParsedArgs } from '../command.ts';
+import { isolationLevelOf } from './consistency-models.ts';
+import { nodeCountOf } from './nodes.ts';
 
 /** What the scenario of a workload says besides its name. */
 interface Traits {
@@ -41,15 +43,21 @@ const workloads: Readonly<Record<string, Traits>> = {
 };
 
 export const workloadNames = Object.keys(workloads);
-export const topologies = ['grid', 'line', 'total', 'tree2', 'tree3', 'tree4'];
 
 /** Partitions that separate nodes from each other. In Maelstrom, clients always reach their nodes. */
 const partitions = ['isolate', 'ring'];
 /** Where Maelstrom adds no latency, a message still passes through two pipes. */
 const pipeLatency = '250us';
 
-export const workloadOf = (given: ParsedArgs): string =>
-  nameOf('workload', given.text('workload'), workloadNames);
+export function workloadOf(given: ParsedArgs): string {
+  const [named, [first = '']] = [given.text('workload'), given.positional];
+  if (named === undefined && workloadNames.includes(first))
+    throw new UsageError(
+      `${first} would be an argument of the program`,
+      `To choose the workload, write -w ${first}`,
+    );
+  return nameOf('workload', named ?? 'lin-kv', workloadNames);
+}
 
 /** @param file where the scenario will be written; the path of the program is relative to it */
 export function formatScenario(workload: string, bin: string, file: string, given: ParsedArgs): string {
@@ -59,36 +67,29 @@ export function formatScenario(workload: string, bin: string, file: string, give
     if (!/^\d{1,9}(\.\d+)?$/.test(text)) throw new UsageError(`--${name} ${quoted(text)} is not a number`);
     return Number(text);
   };
-  const nodes = number('node-count', 5);
-  const seconds = number('time-limit', 20);
+  const nodes = number('node-count', nodeCountOf(given));
+  const seconds = number('time-limit', 60);
   const { type = workload, recovery = 0, topology, settings: fixed = [], flags = {} } = workloads[workload]!;
   const concurrency = /^(\d{1,4})(n?)$/.exec(given.text('concurrency') ?? '1n');
   if (concurrency === null)
     throw new UsageError('--concurrency must be a number, optionally followed by n', 'Write 10 or 2n.');
   const clients = Number(concurrency[1]) * (concurrency[2] === 'n' ? nodes : 1);
   const path = relativePath(dirname(file), bin);
-  const level = nameOf(
-    'consistency-models',
-    given.text('consistency-models') ?? 'strict-serializable',
-    isolationLevels,
-  );
   const settings = [
     `type: ${type}`,
     `clients: ${clients}`,
-    `rate: ${number('rate', 5)}`,
+    // Without requests, the nodes only talk to each other.
+    number('rate', 5) === 0 ? 'script: []' : `rate: ${number('rate', 5)}`,
     ...(given.text('key-count') === undefined ? [] : [`keys: ${number('key-count', 5)}`]),
     ...(recovery > 0 ? [`writesUntil: ${seconds}s`] : []),
     ...fixed,
-    ...(type === 'txn' ? [`isolation: ${level}`] : []),
+    ...(type === 'txn' ? [`isolation: ${isolationLevelOf(given.text('consistency-models'))}`] : []),
     ...Object.entries(flags).map(([flag, [option, standard]]) => `${option}: ${number(flag, standard)}`),
   ];
-  const unfit = Object.keys(transactions.flags!).find(
-    (flag) => !(flag in flags) && given.text(flag) !== undefined,
-  );
-  if (unfit !== undefined) throw new UsageError(`--${unfit} does not apply to the workload ${workload}`);
   const latencyMs = number('latency', 0);
   const timeoutMs = type === 'kv' ? Math.max(1000, 10 * latencyMs) : 5000;
   const options = [`timeout: ${timeoutMs}ms`];
+  if (given.positional.length > 0) options.push(`args: ${JSON.stringify(JSON.stringify(given.positional))}`);
   if (topology !== undefined) {
     options.push(`topology: ${nameOf('topology', given.text('topology') ?? topology, topologies)}`);
   }
@@ -168,13 +169,11 @@ function formatNetwork(nodes: number, ms: number, shape = 'constant'): string[] 
   ];
 }
 
-function nameOf(option: string, name: string | undefined, known: readonly string[]): string {
-  if (name !== undefined && known.includes(name)) return name;
-  const message =
-    name === undefined ? `--${option} is missing` : `--${option} does not accept ${quoted(name)}`;
+function nameOf(option: string, name: string, known: readonly string[]): string {
+  if (known.includes(name)) return name;
   throw new UsageError(
-    message,
-    name === undefined ? undefined : near(name, known),
+    `--${option} does not accept ${quoted(name)}`,
+    near(name, known),
     `Write one of ${known.join(', ')}.`,
   );
 }

@@ -16,7 +16,7 @@ export interface ChildEvents {
  * The shell becomes the program. Its companion waits until the fourth pipe is closed, which also happens when this process is
  * killed, and then kills the process group with everything that the program has started.
  */
-const guarded = '{ cat <&3; kill -KILL 0; } >/dev/null 2>&1 & exec "$0" 3<&-';
+const guarded = '{ cat <&3; kill -KILL 0; } >/dev/null 2>&1 & exec "$0" "$@" 3<&-';
 
 /** A line without an end must not fill the memory. */
 const lineLengthMax = 2 ** 24;
@@ -27,8 +27,8 @@ export class Child {
   #isKilled = false;
 
   /** @param file the absolute path of an executable file */
-  constructor(file: string, events: ChildEvents) {
-    this.#process = spawn('/bin/sh', ['-c', guarded, file], {
+  constructor(file: string, argv: readonly string[], events: ChildEvents) {
+    this.#process = spawn('/bin/sh', ['-c', guarded, file, ...argv], {
       // The child gets a process group of its own.
       detached: true,
       stdio: ['pipe', 'pipe', 'pipe', 'pipe'],

@@ -92,14 +92,14 @@ export class RealTime {
     };
   };
 
-  #started(host: ProcessHost, { onLine }: ProcessOptions): Child {
+  #started(host: ProcessHost, { argv, onLine }: ProcessOptions): Child {
     let waiting = 0;
     let errorLines = 0;
     let lastError = '';
     /** Runs a task on the machine at the virtual time that corresponds to now. */
     const soon = (task: () => void) =>
       host.clock.after(Math.max(0, this.#allowedUs - this.#virtualUs) / 1000, task);
-    const child = new Child(this.#file, {
+    const child = new Child(this.#file, argv, {
       line: (stream, line) => {
         this.#silent.delete(child);
         if (stream === 'stderr') {

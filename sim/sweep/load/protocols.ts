@@ -67,7 +67,7 @@ async function maelstromNode(
     from,
     splitModulePath(name).path,
   );
-  const protocol = maelstromProtocol((host, handleLine) => {
+  const protocol = maelstromProtocol((host, argv, handleLine) => {
     const onLine = (line: string) => {
       try {
         handleLine(line);
@@ -76,7 +76,7 @@ async function maelstromNode(
         (host as ProcessHost).exit(1, undefined, error as Error);
       }
     };
-    return start(host as ProcessHost, { argv: [], env: {}, onLine });
+    return start(host as ProcessHost, { argv, env: {}, onLine });
   });
   const protocols = new Map(catalogue.protocols).set(name, protocol);
   return {
@@ -115,7 +115,9 @@ async function onSimulatedLinux(file: string, path: string): Promise<NodeProgram
   const { asEntryError } = await import('./programs.ts');
   const launch = linuxLaunchOf(`./${basename(file)}`, dirname(file));
   if (launch === undefined || !isLinuxAvailable()) return undefined;
-  const program = await loadLinuxProgram(launch, { env: {}, args: [] }).catch((error) =>
+  // The arguments are an option of the protocol, and only known when a node starts.
+  const command = `${launch.command} "$@"`;
+  const program = await loadLinuxProgram({ ...launch, command }, { env: {}, args: [] }).catch((error) =>
     Promise.reject(asEntryError(error, path, ['protocol'])),
   );
   // Workers and replays find the program again by this path.

@@ -52,7 +52,19 @@ test.skipIf(!canRunExecutables)('some seeds pause the threads of an executable a
   expect(await loading('unpaused', answers)).not.toHaveProperty('loaded.scenario.lockPauses');
 });
 
+const withArguments = `options: { args: '["a b", "-c"]' }`;
+
+test.skipIf(!canRunExecutables)('an executable gets its arguments', async () => {
+  const { violations } = await outcomeOf('arguments', 'echo "$#:$1:$2"', withArguments);
+  expect(violations[0]?.message).toContain('2:a b:-c');
+});
+
 describe.skipIf(process.platform === 'win32')('a child process', () => {
+  test('gets its arguments', async () => {
+    const { violations } = await outcomeOf('given', `${needsNode}echo "$#:$1:$2"; ${answers}`, withArguments);
+    expect(violations[0]?.message).toContain('2:a b:-c');
+  });
+
   test('answers in real time', async () => {
     const { verdict, operations, wallMs } = await outcomeOf('answers', answers);
     expect(verdict).toBe('passed');
