@@ -1,10 +1,11 @@
 /** Reads a project's Compose file and its example `.env` file. */
-import { readdirSync, readFileSync } from 'node:fs';
+import { readdirSync } from 'node:fs';
 import { basename, dirname } from 'node:path';
-import { parseEnv } from 'node:util';
 import { guesses } from '../../http/guesses.ts';
 import { joinPath, relativePath } from '../../platform/paths.ts';
+import { textIn } from '../../programs/commands/files.ts';
 import { composeFileIn, readComposeFile } from './compose-file.ts';
+import { asApplication, asCompose } from './env-file.ts';
 import { type EnvironmentVariables, enclosingFolders, isFile } from './scripts.ts';
 
 export interface Container {
@@ -19,7 +20,7 @@ export interface Container {
 interface WrittenContainer {
   readonly image?: string;
   readonly build?: unknown;
-  readonly environment: Readonly<Record<string, unknown>>;
+  readonly environment: Readonly<Record<string, string | undefined>>;
   readonly volumes: readonly string[];
 }
 
@@ -30,7 +31,7 @@ export const initFolder = '/docker-entrypoint-initdb.d';
 const projectFolders = (): string[] =>
   enclosingFolders.filter((folder) => folder === '.' || isFile(`${folder}/package.json`));
 
-export function exampleVariables(): EnvironmentVariables {
+export function exampleVariables(parse = asApplication): EnvironmentVariables {
   const file = projectFolders()
     .flatMap((folder) =>
       readdirSync(folder)
@@ -38,62 +39,46 @@ export function exampleVariables(): EnvironmentVariables {
         .flatMap((name) => (guesses.exampleFile.test(name) ? joinPath(folder, name) : [])),
     )
     .find(isFile);
-  const written = parseEnv(file === undefined ? '' : readFileSync(file, 'utf8')) as EnvironmentVariables;
-  return interpolated(Object.entries(written), written);
+  return file === undefined ? {} : parse(textIn(file));
 }
 
 /**
- * @param known the values of `${NAME}`
- * @throws UsageError the file is no YAML
+ * Their variables come from the example of `.env`.
+ * @throws UsageError the Compose file is invalid
  */
-export function readContainers(known: EnvironmentVariables): Container[] {
+export function readContainers(): Container[] {
   const file = projectFolders().map(composeFileIn).find(Boolean);
   if (file === undefined) return [];
   // The Compose file of a workspace also builds its other packages. Skip those.
   const isOther = ({ build }: WrittenContainer) =>
     build !== undefined && dirname(file) !== '.' && !JSON.stringify(build).includes(basename(process.cwd()));
-  return Object.entries(readComposeFile(file)).flatMap(([name, written]) =>
-    isOther(written) ? [] : containerOf(name, written, known),
+  const values = exampleVariables(asCompose());
+  return Object.entries(readComposeFile(file, () => ({ values }))).flatMap(([name, written]) =>
+    isOther(written) ? [] : containerOf(name, written),
   );
 }
 
-export function containerOf(name: string, written: WrittenContainer, known: EnvironmentVariables): Container {
+export function containerOf(name: string, written: WrittenContainer): Container {
   const { image = '', build, environment } = written;
   return {
     name,
-    image: build === undefined ? filledIn(String(image), known) : '',
-    env: interpolated(Object.entries(environment), known),
-    initScripts: mountsOf(written, known)
+    image: build === undefined ? String(image) : '',
+    env: thatAreSet(environment),
+    initScripts: mountsOf(written)
       .filter(({ target }) => target.startsWith(initFolder))
       .map(({ source }) => relativePath('.', source)),
   };
 }
 
 /** The files and folders that are mounted, in the order of their targets. Of several with one target, the last counts. */
-export function mountsOf(
-  { volumes }: WrittenContainer,
-  known: EnvironmentVariables,
-): { source: string; target: string }[] {
+export function mountsOf({ volumes }: WrittenContainer): { source: string; target: string }[] {
   const sources = new Map<string, string>();
-  for (const [source, target] of volumes.map((volume) => filledIn(volume, known).split(':')))
+  for (const [source, target] of volumes.map((volume) => volume.split(':')))
     if (target && /^[./]/.test(source!)) sources.set(target, source!);
   return [...sources.keys()].sort().map((target) => ({ source: sources.get(target)!, target }));
 }
 
-/** Replaces `$NAME`, `${NAME}` and `${NAME:-default}`. `$$` stands for a dollar sign. */
-export const filledIn = (text: string, known: EnvironmentVariables): string =>
-  text.replace(/\$\$|\$\{(\w+)(?::?-([^}]*)|:?\?[^}]*)?\}|\$([A-Z_]\w*)/g, (whole, name, fallback, bare) =>
-    whole === '$$' ? '$' : known[name ?? bare] || (fallback ?? ''),
-  );
-
-/** Builds an environment from `entries`, expanding `$NAME` in values. An entry without a value takes it from `known`, or stays unset. */
-export const interpolated = (
-  entries: readonly (readonly [string, unknown?])[],
-  known: EnvironmentVariables,
-): EnvironmentVariables =>
+export const thatAreSet = (variables: WrittenContainer['environment']): EnvironmentVariables =>
   Object.fromEntries(
-    entries.flatMap(([name, given]) => {
-      const value = given ?? known[name];
-      return value === undefined ? [] : [[name, filledIn(String(value), known)]];
-    }),
+    Object.entries(variables).flatMap(([name, value]) => (value === undefined ? [] : [[name, value]])),
   );

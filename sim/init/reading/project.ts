@@ -54,7 +54,7 @@ export function readProject(start: NodeCommand): ApplicationProject {
   const store = unsupportedStoreOf(code);
   if (store !== undefined) throw storeRefusal('the application', store);
   const examples = exampleVariables();
-  const containers = readContainers(examples);
+  const containers = readContainers();
   const application = containers.find(({ image }) => image === '' || /^node(:|$)/.test(image));
   const given = { ...examples, ...application?.env, ...start.env };
   const databases = findDatabases(code, containers, given);

@@ -5,7 +5,7 @@ import { guesses, wordsOf } from '../../http/guesses.ts';
 import { joinPath, relativePath } from '../../platform/paths.ts';
 import { UsageError } from '../../platform/usage-error.ts';
 import { isFile, isFolder, sourceOf, textIn } from '../../programs/commands/files.ts';
-import { filledIn } from '../reading/compose.ts';
+import { filledIn } from '../reading/interpolation.ts';
 import { codeOf } from '../reading/project.ts';
 import { asRelative, type NodeCommand, programOf, startProgram } from '../reading/scripts.ts';
 import type { ComposeService } from './compose-services.ts';

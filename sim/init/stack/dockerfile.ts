@@ -2,7 +2,7 @@
 import { posix } from 'node:path';
 import { quote } from 'shell-quote';
 import { joinPath } from '../../platform/paths.ts';
-import { filledIn } from '../reading/compose.ts';
+import { filledIn } from '../reading/interpolation.ts';
 import type { EnvironmentVariables } from '../reading/scripts.ts';
 
 /** The places in the project from which an absolute path in a container may come, the likeliest first. */

@@ -1,14 +1,14 @@
 /** The variables that a member of a stack gets from env files and from its own code. */
 import { readdirSync } from 'node:fs';
-import { basename } from 'node:path';
-import { parseEnv } from 'node:util';
+import { basename, dirname } from 'node:path';
 import { guesses } from '../../http/guesses.ts';
 import { joinPath } from '../../platform/paths.ts';
 import { sha256 } from '../../platform/program-hash.ts';
-import { isFile, textIn } from '../../programs/commands/files.ts';
+import { isFile, isFolder, textIn } from '../../programs/commands/files.ts';
 import type { Code } from '../reading/code.ts';
-import { interpolated } from '../reading/compose.ts';
+import { asApplication, asCompose } from '../reading/env-file.ts';
 import { confidential, plausibleValue, settingOf } from '../reading/environment.ts';
+import type { KnownVariables } from '../reading/interpolation.ts';
 import type { EnvironmentVariables } from '../reading/scripts.ts';
 import { mentions, variablesWhere } from './member.ts';
 
@@ -41,12 +41,9 @@ export function publicForm(name: string, value: string): string | undefined {
   return (setting === '' ? /^(\d{0,5}|true|false)$/ : /^[\w-]*$/).test(value) ? value : undefined;
 }
 
-const writtenIn = (file: string) => parseEnv(textIn(file)) as EnvironmentVariables;
-
 /** The variables of an env file: all of them for an example such as `.env.example`, and otherwise only their public forms. */
-export function variablesInFile(file: string): EnvironmentVariables {
-  const written = writtenIn(file);
-  const all = interpolated(Object.entries(written), written);
+export function variablesInFile(file: string, parse = asApplication): EnvironmentVariables {
+  const all = parse(textIn(file));
   if ([basename(file), file.slice(file.lastIndexOf('.env'))].some(guesses.exampleFile.test)) return all;
   return Object.fromEntries(
     Object.entries(all).flatMap(([name, value]) => {
@@ -57,22 +54,34 @@ export function variablesInFile(file: string): EnvironmentVariables {
 }
 
 /** The variables of a file that a program only gets by reading the file itself. */
-export function withheldIn(file: string): string[] {
-  const repeated = variablesInFile(file);
-  return Object.keys(writtenIn(file)).filter((name) => !(name in repeated));
+export function withheldIn(file: string, parse = asApplication): string[] {
+  const repeated = variablesInFile(file, parse);
+  return Object.keys(parse(textIn(file))).filter((name) => !(name in repeated));
 }
+
+const examplesIn = (folder: string): string[] =>
+  (isFolder(folder) ? readdirSync(folder) : [])
+    .sort()
+    .filter((name) => guesses.exampleFile.test(name) && isFile(joinPath(folder, name)))
+    .slice(0, 1);
 
 /** From the example of a `.env` in a folder, from `.env` itself, and from the files that override it during development. */
 export function variablesInFolder(folder: string): EnvironmentVariables {
-  const example = readdirSync(folder)
-    .sort()
-    .find((name) => guesses.exampleFile.test(name) && isFile(joinPath(folder, name)));
-  return Object.assign(
-    {},
-    ...[example ?? [], '.env', '.env.development', '.env.local']
-      .flat()
-      .map((name) => variablesInFile(joinPath(folder, name))),
-  );
+  const names = [...examplesIn(folder), '.env', '.env.development', '.env.local'];
+  return Object.assign({}, ...names.map((name) => variablesInFile(joinPath(folder, name))));
+}
+
+/**
+ * What Compose fills in from an env file. The example in its folder supplies what is missing or private.
+ * @param standIn the file that is read in its place
+ */
+export function composeVariablesIn(envFile: string, standIn: string): KnownVariables {
+  const folder = dirname(envFile);
+  const files = [standIn, ...examplesIn(folder).map((name) => joinPath(folder, name)), envFile];
+  return {
+    values: Object.assign({}, ...files.map((file) => variablesInFile(file, asCompose()))),
+    withheld: withheldIn(standIn, asCompose()),
+  };
 }
 
 /**

@@ -6,7 +6,7 @@ import { inProject } from '../projects.ts';
 const read = (files: Readonly<Record<string, object>>) =>
   inProject(
     Object.fromEntries(Object.entries(files).map(([name, content]) => [name, JSON.stringify(content)])),
-    () => readContainers({}),
+    () => readContainers(),
   );
 const mount = (source: string, name: string) => `${source}:/docker-entrypoint-initdb.d/${name}`;
 const db = (written: object) => ({ services: { db: written } });
@@ -50,5 +50,5 @@ test('scripts run in the order of their targets, which the override file may rep
 
 test('an included file that is no YAML is named', async () => {
   const files = { 'compose.yaml': 'include: [db.yaml]', 'db.yaml': 'services: [' };
-  await expect(inProject(files, () => readContainers({}))).rejects.toThrow('db.yaml');
+  await expect(inProject(files, () => readContainers())).rejects.toThrow('db.yaml');
 });
