@@ -33,14 +33,14 @@ export function askReplicas(
   return { replicas: replicas.with(at, { entries, stamps, clock }), reply };
 }
 
-function merged(own: Replica, other: Replica): Replica {
-  const newer = Object.keys(other.stamps).filter((key) => other.stamps[key]! > (own.stamps[key] ?? -1));
-  if (newer.length === 0) return own;
+function merged(replica: Replica, other: Replica): Replica {
+  const newer = Object.keys(other.stamps).filter((key) => other.stamps[key]! > (replica.stamps[key] ?? -1));
+  if (newer.length === 0) return replica;
   const taken = <Value>(values: Readonly<Record<string, Value>>) =>
     Object.fromEntries(newer.map((key) => [key, values[key]!]));
   return {
-    entries: { ...own.entries, ...taken(other.entries) },
-    stamps: { ...own.stamps, ...taken(other.stamps) },
-    clock: Math.max(own.clock, other.clock),
+    entries: { ...replica.entries, ...taken(other.entries) },
+    stamps: { ...replica.stamps, ...taken(other.stamps) },
+    clock: Math.max(replica.clock, other.clock),
   };
 }

@@ -72,10 +72,11 @@ const setup = 'c0';
 /** In Maelstrom, the services are there before any node. Here, all machines boot within this time. */
 const servicesUpMs = 10;
 
+/** The scenario in a failure file may lack `args`. */
 function runNode(
   host: Host<MaelstromWire>,
   start: StartNode,
-  { args, topology }: OptionsOf<typeof options>,
+  { args = options.args.default, topology }: OptionsOf<typeof options>,
 ): void {
   const nodes = host.peers;
   /** Messages that arrive before the node is prepared; undefined afterwards. It may need the replies of services for that. */

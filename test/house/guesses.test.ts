@@ -55,7 +55,7 @@ const exemptWords = Object.values({
   javascript:
     'node modules listen serve error typeerror cannot undefined reading destructure iterable function map foreach reduce filter',
   validators: 'each must should have required property params',
-  compose: 'pwd docker internal',
+  compose: 'pwd docker internal export',
   grammar: 'and ies list',
   skerry: 'workload machines key body url variant',
 }).flatMap((words) => words.split(' '));

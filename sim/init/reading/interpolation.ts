@@ -31,10 +31,10 @@ export const filledIn = (text: string, values: EnvironmentVariables): string =>
 
 function expanded(text: string, known: KnownVariables, dialect: Dialect): string {
   const lookUp = (name: string) => (Object.hasOwn(known.values, name) ? known.values[name] : undefined);
-  const start = /\$(?:\$|(?<bare>[a-z_]\w*)|\{(?:(?<name>[a-z_]\w*)(?<operator>:?[-+?]|(?=\})))?)/gi;
+  const start = /\$(?:\$|([a-z_]\w*)|\{(?:([a-z_]\w*)(:?[-+?]|(?=\})))?)/gi;
   let [result, done] = ['', 0];
   for (let match = start.exec(text); match !== null; match = start.exec(text)) {
-    const { bare, name, operator = '' } = match.groups!;
+    const [, bare, name, operator = ''] = match;
     const end = name === undefined ? -1 : closingBrace(text, start.lastIndex);
     result += text.slice(done, match.index);
     if (match[0] === '$$') result += '$';
