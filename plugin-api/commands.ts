@@ -75,8 +75,9 @@ export {
 export { hasFrontEnd, isProxy, portExpressions, servesHttp, writeCount } from '../sim/init/stack/signs.ts';
 export { defaultsIn, surroundingVariables, variablesInFolder } from '../sim/init/stack/variables.ts';
 export { errorLike, SimulationError } from '../sim/testing/check.ts';
-export { callingLocation, type TestLocation } from '../sim/testing/commands.ts';
+export { calledByTest, warnOnce } from '../sim/testing/exits.ts';
 export { ScenarioError } from '../sim/testing/input.ts';
+export type { TestLocation } from '../sim/testing/location.ts';
 export { checkOptionNames } from '../sim/testing/option-names.ts';
 export { runTest, type TestOptions } from '../sim/testing/run-test.ts';
 export { loadForTest } from '../sim/testing/test-inputs.ts';

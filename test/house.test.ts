@@ -526,6 +526,24 @@ const computesTheSameEverywhere: Rule = ({ path, tree }) => {
   return complaints;
 };
 
+/** The files through which text leaves skerry. Each masks secrets. */
+const exits = ['sim/cli/main.ts', 'sim/cli/terminal/terminal.ts', 'sim/testing/exits.ts'];
+
+/** Nothing else prints, so that no command and no kind of test can forget to mask a secret. */
+const printsThroughExits: Rule = ({ path, tree }) => {
+  const facesUsers = /^(sim\/(cli|testing|init|sweep)\/|reports\/(?!page)|\w+\/\w+\.ts$)/.test(path);
+  if (!facesUsers || exits.includes(path) || layerOf(path)?.name === 'test') return [];
+  const complaints: string[] = [];
+  each(tree, (node) => {
+    if (
+      ts.isCallExpression(node) &&
+      /^console\.\w+$|\bstd(out|err)\.write$/.test(node.expression.getText(tree))
+    )
+      complaints.push(`${path}:${lineOf(tree, node)}: prints without masking secrets`);
+  });
+  return complaints;
+};
+
 /** No state in modules: many simulations share one process. */
 const keepsNothing: Rule = ({ path, tree }) => {
   const layer = layerOf(path);
@@ -680,6 +698,7 @@ const rules = {
   'each layer imports only what the table allows': importsWhatItMay,
   'portable layers use no real time, randomness or I/O': touchesNothingReal,
   'no computation depends on the JavaScript engine': computesTheSameEverywhere,
+  'text only leaves where secrets are masked': printsThroughExits,
   'no module keeps state': keepsNothing,
   'no code extracts facts from a sentence': readsNoSentences,
   'no code parses SQL, source locations or the names of machines again': recoversNoFacts,
@@ -867,6 +886,10 @@ describe('each rule detects violations', () => {
       expect(verdict(computesTheSameEverywhere, 'reports/x.ts', text)).toContain('the same everywhere');
     },
   );
+
+  test.each(['console.warn(text)', 'process.stderr.write(text)'])('%s bypasses the masks', (text) => {
+    expect(verdict(printsThroughExits, 'sim/testing/a.ts', text)).toContain('without masking');
+  });
 
   test('integer powers are exact', () => {
     expect(verdict(computesTheSameEverywhere, 'sim/engine/kernel/x.ts', '2 ** 32; 10n ** BigInt(x);')).toBe(

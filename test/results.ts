@@ -2,9 +2,9 @@
 import { test } from 'vitest';
 import { framesOf, whereIn } from '../sim/sandbox/guards/nondeterminism.ts';
 import { type AssertOptions, checkAt } from '../sim/testing/check.ts';
-import { callingLocation, type TestLocation } from '../sim/testing/commands.ts';
 import { currentTest } from '../sim/testing/current-test.ts';
 import type { ScenarioValue } from '../sim/testing/input.ts';
+import { callingLocation, type TestLocation } from '../sim/testing/location.ts';
 import { failureError, inconclusiveError } from '../sim/testing/simulate/failure.ts';
 import type { AnyOptions } from '../sim/testing/simulate/options.ts';
 import { caseOf, isHopeless, type TestRun } from '../sim/testing/simulate/search.ts';

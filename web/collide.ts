@@ -2,7 +2,7 @@
 
 import { isDeepStrictEqual } from 'node:util';
 import {
-  callingLocation,
+  calledByTest,
   checkOptionNames,
   errorLike,
   loadForTest,
@@ -11,6 +11,7 @@ import {
   SimulationError,
   type TestLocation,
   type TestOptions,
+  warnOnce,
 } from '../plugin-api/commands.ts';
 import {
   clientIds,
@@ -26,7 +27,7 @@ import {
   stepsIn,
   workloadOf,
 } from '../plugin-api/engine.ts';
-import { ModuleError, masked } from '../plugin-api/node.ts';
+import { ModuleError } from '../plugin-api/node.ts';
 import { type Loaded, readDraft } from '../plugin-api/sweep.ts';
 import { Moves } from './races/moves.ts';
 import type { Call } from './races/observation.ts';
@@ -98,8 +99,11 @@ const requestsMax = 4;
  * @throws SimulationError if it finds a bug, or if a request never succeeds. If `check` has thrown, the message starts with that error's.
  * @throws ScenarioError if the scenario or a request is invalid.
  */
-export async function collide(options: CollideOptions): Promise<{ readonly schedules: number }> {
-  const location = callingLocation();
+export function collide(options: CollideOptions): Promise<{ readonly schedules: number }> {
+  return calledByTest((location) => collideAt(location, options));
+}
+
+async function collideAt(location: TestLocation, options: CollideOptions): ReturnType<typeof collide> {
   const errors = new Map<string | undefined, unknown>();
   const loaded = await loadTest(location, options, errors);
   const result = await runTest(
@@ -123,7 +127,7 @@ export async function collide(options: CollideOptions): Promise<{ readonly sched
   for (const line of omissionLines([
     withResults(result.outcomes[0]!, { notCompared: gaps, raceCoverage: undefined }),
   ]))
-    console.warn(masked(`${loaded.name} has left out ${line}`));
+    warnOnce(`${loaded.name} has left out ${line}`);
   return { schedules: raceCoverage!.collisions + raceCoverage!.faults };
 }
 

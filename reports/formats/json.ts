@@ -26,9 +26,13 @@ import {
 import type { Reporter } from '../style.ts';
 import { reasonText } from '../words/reasons.ts';
 
+export const reportSchemaVersion = 1;
+
 export interface JsonReport {
   readonly tool: 'skerry';
   readonly version: string;
+  /** The version of the format. A report without it has version 1. */
+  readonly schema?: number;
   /** Every scenario met its `expect`. */
   readonly ok: boolean;
   /** One result for each scenario and seed. */
@@ -124,6 +128,7 @@ function withoutResults({ version, results, absent }: Report): Omit<JsonReport, 
   return {
     tool: 'skerry',
     version,
+    schema: reportSchemaVersion,
     ok: results.every((result) => isGood(statusOf(result))),
     ...(absent && { absent }),
     sweeps: results.map(jsonSweep),

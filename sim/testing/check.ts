@@ -2,13 +2,13 @@
 
 import { printableInColor, type SuggestedCommand } from '../../reports/index.ts';
 import { propertiesOf } from '../check/plain.ts';
-import { masked } from '../programs/secrets/secrets.ts';
-import { callingLocation, foreignFrames, type TestLocation } from './commands.ts';
 import { mustBeAwaited } from './current-test.ts';
-import type { Arbitrary, DrawnValues } from './draws.ts';
+import { type Arbitrary, type DrawnValues, Draws } from './draws.ts';
+import { calledByTest } from './exits.ts';
 import { GeneratedScenarios, hasArbitraries } from './generated-scenarios.ts';
 import type { InputOptions, ScenarioValue } from './input.ts';
 import { KeptScenarios } from './kept-scenarios.ts';
+import { foreignFrames, type TestLocation } from './location.ts';
 import type { ArbitraryScenario, IfUnknown, ProtocolChoice, WithArbitraries } from './names/types.ts';
 import { checkOptionNames } from './option-names.ts';
 import { runTest, type TestOptions, type TestResult } from './run-test.ts';
@@ -51,7 +51,7 @@ export class SimulationError extends Error {
   /** Commands that reproduce the failure. */
   readonly commands: readonly SuggestedCommand[];
   constructor(message: string, { seed, commands = [], frames = [] }: Blame = {}) {
-    super(masked(message));
+    super(message);
     this.seed = seed;
     this.commands = commands;
     // Frames inside skerry do not help.
@@ -75,7 +75,7 @@ export function errorLike(thrown: unknown, text: string, blame: Blame): Simulati
     ...(frames.length > 0 && { frames }),
   });
   for (const key of ['actual', 'expected', 'showDiff', 'operator', 'diff'])
-    if (key in thrown) Object.assign(error, { [key]: masked(propertiesOf(thrown)[key]) });
+    if (key in thrown) Object.assign(error, { [key]: propertiesOf(thrown)[key] });
   return error;
 }
 
@@ -116,8 +116,9 @@ export function assertHolds(
     (Required<Pick<AssertOptions, 'workloads'>> | Required<Pick<AssertOptions, 'checks'>>),
 ): Promise<void>;
 export function assertHolds(scenario: unknown, options: AssertOptions = {}): Promise<void> {
-  const location = callingLocation();
-  return mustBeAwaited('assertHolds', () => assertHoldsAt(location, scenario, options));
+  return calledByTest((location) =>
+    mustBeAwaited('assertHolds', () => assertHoldsAt(location, scenario, options)),
+  );
 }
 
 async function assertHoldsAt(
@@ -133,11 +134,13 @@ async function assertHoldsAt(
   const first: DrawnValues = { seed: '1', paths: [] };
   const input = await (generated?.load(first) ?? loadForTest(location, scenario as ScenarioValue, options));
   const { isInMemory } = input.loaded;
-  const kindFor = (drawn: DrawnValues) => (isInMemory ? kept.kindFor(drawn) : {});
+  const kindFor = (draws: Draws) => (isInMemory ? kept.kindFor(draws) : {});
+  const load = async (drawn: DrawnValues) =>
+    generated?.load(drawn) ?? { loaded: input.loaded, draws: new Draws(drawn) };
   const result =
-    (isInMemory && (await kept.replay(async (drawn) => ((await generated?.load(drawn)) ?? input).loaded))) ??
+    (isInMemory && (await kept.replay(load))) ??
     (await (generated?.search(kindFor) ??
-      runTest(location, input, { bail: true, ...options }, kindFor(first))));
+      runTest(location, input, { bail: true, ...options }, kindFor(new Draws(first)))));
   if (result !== undefined) throwUnlessOk(location, result);
 }
 

@@ -2,28 +2,14 @@
 
 import { printableLines, traceLines } from '../../reports/index.ts';
 import { locationText } from '../engine/source-location.ts';
-import { isInPackage } from '../platform/paths.ts';
 import { shellWord, withVariable } from '../platform/shell.ts';
 import { masked } from '../programs/secrets/secrets.ts';
-import { framesOf, stackHere, whereIn } from '../sandbox/guards/nondeterminism.ts';
+import { framesOf, whereIn } from '../sandbox/guards/nondeterminism.ts';
 import type { Loaded } from '../sweep/load/load.ts';
 import { runFully } from '../sweep/runner/one-run.ts';
 import { callingThread } from '../sweep/runner/perform.ts';
-
-/** The location of a test. */
-export interface TestLocation {
-  /** The file of the test, relative to the working directory if it is inside. */
-  readonly file?: string;
-  /** Stack lines for an error that points there. */
-  readonly frames?: readonly string[];
-}
-
-/** The caller of skerry, usually a test. */
-export function callingLocation(): TestLocation {
-  const frames = foreignFrames(stackHere());
-  const where = whereIn(framesOf(frames[0] ?? ''));
-  return where === undefined ? { frames } : { file: where.file, frames };
-}
+import { print } from './exits.ts';
+import type { TestLocation } from './location.ts';
 
 /** Where vitest and jest keep their `expect`. */
 const runners = globalThis as Record<PropertyKey, unknown>;
@@ -35,13 +21,6 @@ export function identifyTest({ file = '', frames = [] }: TestLocation): string {
   const where = whereIn(framesOf(frames[0] ?? ''));
   return `${file} > ${expect?.getState?.().currentTestName ?? (where && locationText(where))}`;
 }
-
-/** The lines of a stack that belong neither to Node nor to a package. */
-export const foreignFrames = (stack: string): string[] =>
-  stack
-    .split('\n')
-    .filter((line) => /^\s+at /.test(line) && !isInPackage(line))
-    .filter((line) => whereIn(framesOf(line)) !== undefined);
 
 type Environment = Readonly<Record<string, string | undefined>>;
 
@@ -65,7 +44,7 @@ export function testCommand({ file }: TestLocation, environment: Environment = p
 /** Prints the events of a run that was selected with `SKERRY_SEED`. */
 export async function showTrace(loaded: Loaded, seed: string): Promise<void> {
   const outcome = await runFully(loaded, seed, { pool: callingThread });
-  console.log(
+  print(
     printableLines([
       `${loaded.name}, seed ${outcome.seed}: ${outcome.verdict}`,
       ...traceLines(masked(outcome)),

@@ -3,10 +3,11 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { getOrCreate } from '../check/collections.ts';
 import { originalOf } from '../sandbox/guards/guards.ts';
-import { framesOf, stackHere, whereIn } from '../sandbox/guards/nondeterminism.ts';
+import { framesOf, whereIn } from '../sandbox/guards/nondeterminism.ts';
 import { near } from '../sandbox/modules/module-error.ts';
 import type { Untyped } from '../sandbox/modules/node-internals.ts';
-import type { TestLocation } from './commands.ts';
+import { isCalledByProperty } from './calling-property.ts';
+import type { TestLocation } from './location.ts';
 
 export interface CurrentTest {
   /** Relative to the working directory if it is inside. */
@@ -39,10 +40,6 @@ function currentTask(): Untyped {
   const { current } = vitestWorker() ?? {};
   return current?.type === 'test' && !current.concurrent ? current : undefined;
 }
-
-/** Whether a property of fast-check has made the current call. */
-export const isCalledByProperty = (): boolean =>
-  /\bAsyncProperty\.run\b.*fast-check|\bProperty\w*\.run\b.*fast-check/.test(stackHere());
 
 /** The tests that `mustBeAwaited` has failed. Their work goes on, and must not take that error for one of `expect.soft`. */
 const tasksEndedEarly = new WeakSet<object>();

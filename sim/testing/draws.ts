@@ -28,7 +28,7 @@ interface Shrinkable {
   shrink(value: unknown, context: unknown): Iterable<Generated>;
 }
 
-/** By its methods, because a test may have both the CommonJS and the ES module of fast-check. */
+/** By its methods, because a project may have several copies of fast-check, or none. */
 export const isArbitrary = (value: unknown): value is Arbitrary<unknown> =>
   typeof value === 'object' && value !== null && 'generate' in value && 'canShrinkWithoutContext' in value;
 
@@ -36,13 +36,8 @@ type Alea = seedrandom.StatefulPRNG<seedrandom.State.Alea>;
 
 /** The methods of fast-check's `Random`, so that a project without fast-check can use everything else. */
 function randomOf(source: Alea): object {
-  const nextInt = (min = -(2 ** 31), max = 2 ** 31 - 1) =>
-    min + Math.floor(source.double() * (max - min + 1));
   return {
-    nextInt,
-    nextDouble: () => source.double(),
-    nextBoolean: () => source() < 0.5,
-    next: (bits: number) => source.int32() >>> (32 - bits),
+    nextInt: (min: number, max: number) => min + Math.floor(source.double() * (max - min + 1)),
     nextBigInt(min: bigint, max: bigint) {
       let wide = 0n;
       for (let left = (max - min + 1n) << 32n; left > 0n; left >>= 32n)

@@ -8,9 +8,10 @@ import { withVariable } from '../platform/shell.ts';
 import type { Loaded } from '../sweep/load/load.ts';
 import { runOne } from '../sweep/runner/one-run.ts';
 import { callingThread } from '../sweep/runner/perform.ts';
-import { identifyTest, showTrace, type TestLocation, testCommand } from './commands.ts';
+import { identifyTest, showTrace, testCommand } from './commands.ts';
 import { type DrawnValues, Draws, isArbitrary } from './draws.ts';
 import { type InputOptions, ScenarioError, type ScenarioValue } from './input.ts';
+import type { TestLocation } from './location.ts';
 import { endsProperty, PropertyRuns } from './property-runs.ts';
 import { runTest, type TestKind, type TestOptions, type TestResult } from './run-test.ts';
 import { seedInFocus, seedsFor } from './seeds.ts';
@@ -42,7 +43,7 @@ export const hasArbitraries = (written: unknown): boolean => withValues(written,
 const seedsWhileShrinking = { randomFaults: 10, givenFaults: 2 };
 const shrinkingRunsMax = 300;
 
-interface Generated {
+export interface Generated {
   readonly draws: Draws;
   readonly loaded: Loaded;
 }
@@ -75,7 +76,7 @@ export class GeneratedScenarios {
    * @param kindFor how a failure with these values is treated
    */
   async search(
-    kindFor: (drawn: DrawnValues) => TestKind,
+    kindFor: (draws: Draws) => TestKind,
   ): Promise<Pick<TestResult, 'ok' | 'text' | 'commands' | 'failure'> | undefined> {
     const first = (await this.load({ seed: '1', paths: [] })).loaded.scenario;
     const numbers = seedsFor(this.#options, { ...first, seeds: [] }).map((seed) => Number.parseInt(seed, 10));
@@ -127,12 +128,12 @@ export class GeneratedScenarios {
     found: Generated,
     seed: string,
     result: TestResult,
-    kindFor: (drawn: DrawnValues) => TestKind,
+    kindFor: (draws: Draws) => TestKind,
   ): Promise<TestResult> {
     const { outcome } = result.failure ?? {};
     // A run that hangs would take seconds each time.
     if (this.#options.shrink === false || outcome === undefined || outcome.isAborted) return result;
-    kindFor(found.draws.drawn).onFailure?.(seed);
+    kindFor(found.draws).onFailure?.(seed);
     let [best, bestSeed, runs] = [found, seed, 0];
     const fails = async (drawn: DrawnValues) => {
       // A simpler value that is invalid must not take the place of the failure.
@@ -155,7 +156,7 @@ export class GeneratedScenarios {
       return undefined;
     };
     await found.draws.shrink(fails, () => runs >= shrinkingRunsMax || this.#options.signal?.aborted === true);
-    const smallest = await this.#sweep(best, [bestSeed], { twice: false }, kindFor(best.draws.drawn));
+    const smallest = await this.#sweep(best, [bestSeed], { twice: false }, kindFor(best.draws));
     return smallest.verdict === 'failed' ? smallest : result;
   }
 

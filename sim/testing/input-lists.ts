@@ -1,6 +1,9 @@
-/** The lists of files that tests have loaded. `test-inputs.ts` writes them, and `vitest-plugin.ts` reads them. */
+/**
+ * The lists of files that tests have loaded. Each begins with the *caller*, the module that has called skerry. `test-inputs.ts` writes
+ * them, and `vitest-plugin.ts` reads them.
+ */
 import { createHash } from 'node:crypto';
-import { existsSync, readFileSync } from 'node:fs';
+import { existsSync, globSync, readFileSync, rmSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 
 /** The plugin sets this environment variable to the folder for the lists. Without it, none is written. */
@@ -22,4 +25,17 @@ export const listOf = (folder: string, caller: string): string =>
 export function readInputs(folder: string, caller: string): ReadonlySet<string> | undefined {
   const text = textOf(listOf(folder, caller));
   return text === undefined ? undefined : new Set(text.split('\n').filter(Boolean));
+}
+
+/** The inputs of every caller that has run since it was edited. The lists of its earlier versions are deleted. */
+export function inputsByCaller(folder: string): ReadonlyMap<string, ReadonlySet<string>> {
+  const all = new Map<string, ReadonlySet<string>>();
+  for (const list of globSync('*.txt', { cwd: folder }).map((name) => join(folder, name))) {
+    const [caller, ...inputs] = textOf(list)?.split('\n').filter(Boolean) ?? [];
+    // A worker may be about to write the first line.
+    if (caller === undefined) continue;
+    if (listOf(folder, caller) === list) all.set(caller, new Set(inputs));
+    else rmSync(list, { force: true });
+  }
+  return all;
 }

@@ -18,15 +18,10 @@ import {
   type Violation,
 } from '../engine/index.ts';
 import { type AssertOptions, checkAt } from './check.ts';
-import type { TestLocation } from './commands.ts';
+import { type MatcherResult, matcherResult } from './exits.ts';
 import type { ScenarioValue } from './input.ts';
+import type { TestLocation } from './location.ts';
 import type { TestResult } from './run-test.ts';
-
-/** The result of a matcher, as vitest and jest expect it. */
-export interface MatcherResult {
-  readonly pass: boolean;
-  message(): string;
-}
 
 /**
  * A history that `toBeLinearizable` accepts: a list of operations, a list of Jepsen-style events, or text in any format that
@@ -78,7 +73,7 @@ export function matchHolds(
   if (typeof received === 'string' || (isScenario(received) && !isSim(received))) {
     return checkAt(location, received, { bail: true, ...options }).then((result) => {
       const match = matchSweep(result, check);
-      return match.pass || result.ok ? match : { pass: false, message: () => result.text };
+      return match.pass || result.ok ? match : matcherResult(false, () => result.text);
     });
   }
   if (isSim(received)) {
@@ -149,18 +144,16 @@ export async function matchDeterministic(
     ),
   ];
   const pass = differences.length === 0;
-  return {
-    pass,
-    message: () =>
-      pass
-        ? 'two runs of each seed were the same'
-        : printableLines(['two runs of one seed were not the same', ...differences]),
-  };
+  return matcherResult(pass, () =>
+    pass
+      ? 'two runs of each seed were the same'
+      : printableLines(['two runs of one seed were not the same', ...differences]),
+  );
 }
 
 function match(verdict: Verdict, what: string, more: readonly string[] = []): MatcherResult {
   const lines = verdictLines(verdict, what);
-  return { pass: verdict.verdict === 'passed', message: () => printable([...lines, ...more].join('\n')) };
+  return matcherResult(verdict.verdict === 'passed', () => printable([...lines, ...more].join('\n')));
 }
 
 function verdictLines(verdict: Verdict, what: string): string[] {

@@ -28,10 +28,12 @@ import { seedCommand } from '../sweep/runner/examine.ts';
 import { callingThread } from '../sweep/runner/perform.ts';
 import { type Plan, runScenarios } from '../sweep/runner/scenarios.ts';
 import { withWorkerPool } from '../sweep/runner/worker-pool.ts';
-import { identifyTest, showTrace, type TestLocation, testCommand } from './commands.ts';
+import { identifyTest, showTrace, testCommand } from './commands.ts';
+import { warnOnce } from './exits.ts';
 import { asScenarioError, type Input } from './input.ts';
+import type { TestLocation } from './location.ts';
 import { type SeedOptions, seedInFocus, seedsFor, seedsText } from './seeds.ts';
-import { warningsOfPass, warnOnce } from './warnings.ts';
+import { warningsOfPass } from './warnings.ts';
 
 /** The reasons whose advice also suits a test, whose scenario may have no file. */
 const alwaysAdvised = ['untested-routes', 'hidden-by-finding', 'ended-at-finding', 'stale-acceptance'];

@@ -1,10 +1,12 @@
 /** Keeps the failures of a test in `__skerry__` beside its file, for tests that no command can replay. They are meant to be committed. */
 import { existsSync, mkdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
-import { isMap } from '../check/plain.ts';
+import { z } from 'zod';
+import { newerFormat } from '../check/format-version.ts';
+import { isMap, propertiesOf } from '../check/plain.ts';
 import { withSlashes } from '../platform/paths.ts';
 import { sha256 } from '../platform/program-hash.ts';
-import { masked } from '../programs/secrets/secrets.ts';
+import { masked, unmasked } from '../programs/secrets/secrets.ts';
 import type { CurrentTest } from './current-test.ts';
 import { type DrawnValues, isArbitrary } from './draws.ts';
 import { ScenarioError } from './input.ts';
@@ -22,7 +24,23 @@ export interface SavedFailure<Plan> extends TestCase<Plan> {
   readonly error: string;
   /** A hash of the options that the test had. */
   readonly options: string;
+  /** The values that it drew, as text. `drawn` only says how to find them, and another fast-check may find others. */
+  readonly values?: readonly string[] | undefined;
 }
+
+const Tests = z.record(
+  z.string(),
+  z.array(
+    z.looseObject({
+      seed: z.string(),
+      drawn: z.looseObject({ paths: z.array(z.unknown()) }),
+      values: z.array(z.string()).optional(),
+    }),
+  ),
+);
+
+/** Format 1 has only the tests, with their names as its keys. */
+const schema = 2;
 
 /** Options as text. A protocol or a check counts by its name, so that a fix in its code does not make it another one. */
 export const identityOf = (options: unknown): string =>
@@ -69,14 +87,38 @@ export class SavedFailures<Plan> {
     return this.#outdated('no longer tests anything, because its faults do not take effect');
   }
 
+  /**
+   * The warning for a failure that has passed, if that may be because it drew other values.
+   * @param values those that it has drawn now. A run that gets further may draw more
+   */
+  otherValuesText({ values: saved }: SavedFailure<Plan>, values: readonly string[]): string | undefined {
+    if (saved === undefined)
+      return values.length === 0
+        ? undefined
+        : this.#outdated(
+            `passes with ${values.join(', ')}, but may have had other values under an older fast-check`,
+          );
+    return saved.every((text, at) => text === values[at])
+      ? undefined
+      : this.#outdated(
+          `had the values ${saved.join(', ')}, but passes with ${values.join(', ') || 'none'}, because an arbitrary or fast-check has changed`,
+        );
+  }
+
   /** @param replaces whether it takes the place of the latest failure. Default: if that was saved through this object */
-  save({ seed, drawn, plan }: TestCase<Plan>, error: string, replaces = false): void {
+  save(
+    { seed, drawn, plan }: TestCase<Plan>,
+    values: readonly string[],
+    error: string,
+    replaces = false,
+  ): void {
     const all = this.#readAll();
     const others = (all[this.#name] ?? []).slice(replaces || this.#hasAdded ? 1 : 0);
     const saved = {
       error: masked(error).split('\n')[0]!.slice(0, 200),
       options: this.#options,
       seed,
+      values,
       drawn,
       plan,
     };
@@ -84,7 +126,10 @@ export class SavedFailures<Plan> {
     try {
       mkdirSync(dirname(this.file), { recursive: true });
       // A runner may end the process at any moment.
-      writeFileSync(`${this.file}.${process.pid}`, `${JSON.stringify(all, null, 1)}\n`);
+      writeFileSync(
+        `${this.file}.${process.pid}`,
+        `${JSON.stringify({ schema, tests: masked({ ...all }) }, null, 1)}\n`,
+      );
       renameSync(`${this.file}.${process.pid}`, this.file);
       this.#hasAdded = true;
     } catch (cause) {
@@ -98,23 +143,25 @@ export class SavedFailures<Plan> {
 
   #readAll(): Record<string, SavedFailure<Plan>[]> {
     if (!existsSync(this.file)) return Object.create(null);
-    let all: unknown;
+    let stored: unknown;
     try {
-      all = JSON.parse(readFileSync(this.file, 'utf8'));
+      stored = JSON.parse(readFileSync(this.file, 'utf8'));
     } catch {
       // It is reported below.
     }
-    const isFailure = (entry: unknown) =>
-      isMap(entry) &&
-      typeof entry.seed === 'string' &&
-      isMap(entry.drawn) &&
-      Array.isArray(entry.drawn.paths);
-    if (isMap(all) && Object.values(all).every((list) => Array.isArray(list) && list.every(isFailure)))
-      return Object.assign(Object.create(null), all);
-    const [message, hint] = [
-      'it is not a list of saved failures',
-      'restore it from version control, or delete it',
-    ];
-    throw new ScenarioError([{ file: this.file, code: 'invalid-file', message, hint }]);
+    const problem = { file: this.file, code: 'invalid-file' } as const;
+    const { schema: format, tests } = propertiesOf(stored);
+    const newer = newerFormat(format, schema);
+    if (newer !== undefined) throw new ScenarioError([{ ...problem, ...newer }]);
+    const all = format === schema ? tests : stored;
+    if (Tests.safeParse(all).success)
+      return Object.assign(Object.create(null), unmasked(all, dirname(this.file)));
+    throw new ScenarioError([
+      {
+        ...problem,
+        message: 'it is not a list of saved failures',
+        hint: 'restore it from version control, or delete it',
+      },
+    ]);
   }
 }

@@ -24,6 +24,7 @@
  * @module skerry/sim
  */
 import { installWrappers } from '../sandbox/guards/guards.ts';
+import { watchProperties } from './calling-property.ts';
 
 export { Refused, TimedOut } from '../../protocols/host.ts';
 export { Crashed } from '../programs/objects/crashed.ts';
@@ -47,3 +48,4 @@ export type {
 } from './simulate/types.ts';
 
 installWrappers();
+watchProperties();

@@ -6,9 +6,9 @@ import { appendFileSync, existsSync, mkdirSync, statSync } from 'node:fs';
 import { dirname, resolve } from 'node:path';
 import type { Catalogue } from '../engine/index.ts';
 import type { Loaded } from '../sweep/load/load.ts';
-import type { TestLocation } from './commands.ts';
 import { type Input, type InputOptions, loadInput, ScenarioError, type ScenarioValue } from './input.ts';
 import { inputsVariable, listOf, readInputs } from './input-lists.ts';
+import type { TestLocation } from './location.ts';
 
 /**
  * Loads a scenario, and notes its files as inputs of the test. If it is invalid, those are the files with the problems.
@@ -38,7 +38,7 @@ export function recordInputs(caller: string | undefined, files: () => readonly s
   const folder = process.env[inputsVariable];
   if (folder === undefined || caller === undefined) return;
   const known = readInputs(folder, caller);
-  const added = files()
+  const added = [caller, ...files()]
     .map((file) => resolve(file))
     .filter((file) => !known?.has(file) && existsSync(file));
   mkdirSync(folder, { recursive: true });

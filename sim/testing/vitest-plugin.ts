@@ -4,34 +4,14 @@
  * @module skerry/vitest-plugin
  */
 
+import { existsSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import type { Plugin } from 'vitest/config';
+import type { Vitest } from 'vitest/node';
 import { runsFromSource } from '../platform/installation.ts';
-import { inputsVariable, listFolder, readInputs } from './input-lists.ts';
-
-/** The parts of Vitest that the plugin uses. They are spelled out here, so that its types fit every version. */
-interface Runner {
-  readonly config: {
-    readonly root: string;
-    readonly testNamePattern?: RegExp | undefined;
-    readonly related?: string[] | undefined;
-  };
-  readonly vite: {
-    readonly watcher: {
-      add(files: string[]): unknown;
-      on(event: 'add' | 'change', listener: (file: string) => void): unknown;
-      emit(event: 'change', file: string): unknown;
-    };
-  };
-}
-
-/** A plugin for the list `plugins` of Vitest's configuration. */
-export interface VitestPlugin {
-  readonly name: string;
-  config(given: { readonly test?: { readonly testTimeout?: number } }): object;
-  configureVitest(context: { readonly vitest: Runner }): void;
-  transform(code: string, id: string): undefined;
-}
+import { withSlashes } from '../platform/paths.ts';
+import { inputsByCaller, inputsVariable, listFolder, readInputs } from './input-lists.ts';
 
 const ownFolder = fileURLToPath(new URL('.', import.meta.url));
 const wrappers = fileURLToPath(new URL(runsFromSource ? 'wrappers.ts' : 'wrappers.js', import.meta.url));
@@ -42,7 +22,7 @@ const importOfSkerry = /["']skerry(\/sim|\/vitest|\/fast-check|\/web)?["']/;
  * Wraps timers, clocks and random numbers before any library can copy them, and raises the timeout of tests to a minute unless you set one.
  *
  * It also makes watch mode, `vitest related` and `vitest --changed` run a test when a file has changed that one of its scenarios loads: a
- * scenario file, a protocol, or the source of a program. Needs Vitest 3.1 or later.
+ * scenario file, a protocol, or the source of a program.
  *
  * The files are learnt while tests run, and kept in `.skerry/test-inputs`. Files that a program merely reads, and those that set up a database, are not among them. A test that has not run since it was edited counts as related to every file.
  *
@@ -51,41 +31,69 @@ const importOfSkerry = /["']skerry(\/sim|\/vitest|\/fast-check|\/web)?["']/;
  *
  * export default { plugins: [skerry()] };
  */
-export function skerry(): VitestPlugin {
-  const callers = new Set<string>();
-  let [runner, folder]: [Runner | undefined, string] = [undefined, ''];
+export function skerry(): Plugin {
+  let runner: Vitest | undefined;
+  /** Whether a module calls skerry, but has not told its inputs yet, in a run that selects tests by changed files. */
+  const isUnknownCaller = (code: string, id: string): boolean =>
+    runner?.config.related !== undefined &&
+    importOfSkerry.test(code) &&
+    // Vitest also transforms skerry itself, if that is linked rather than installed.
+    !resolve(id).startsWith(ownFolder) &&
+    readInputs(folderOf(runner), id) === undefined;
   return {
     name: 'skerry',
-    config: ({ test }) => ({ test: { setupFiles: [wrappers], testTimeout: test?.testTimeout ?? timeoutMs } }),
-    configureVitest({ vitest }) {
+    config: ({ test }) => ({ test: { testTimeout: test?.testTimeout ?? timeoutMs } }),
+    configureVitest({ vitest, project, defineCacheKeyGenerator }) {
       runner = vitest;
-      folder = listFolder(vitest.config.root, vitest.config.testNamePattern);
-      process.env[inputsVariable] = folder;
-      const { watcher } = vitest.vite;
-      let isEmitting = false;
-      const onChange = (file: string) => {
-        if (isEmitting) return;
-        isEmitting = true;
-        for (const caller of callers) {
-          const inputs = readInputs(folder, caller) ?? new Set();
-          // By itself, Vitest only watches its root.
-          if (resolve(file).startsWith(folder)) watcher.add([...inputs]);
-          else if (caller !== file && inputs.has(resolve(file))) watcher.emit('change', caller);
-        }
-        isEmitting = false;
-      };
-      watcher.on('add', onChange);
-      watcher.on('change', onChange);
+      if (!project.config.browser.enabled) project.config.setupFiles.unshift(wrappers);
+      // A module from the cache would not pass through `transform`.
+      defineCacheKeyGenerator(({ sourceCode, id }) => (isUnknownCaller(sourceCode, id) ? false : undefined));
+      // Each project has the plugin.
+      if (prepared.has(vitest)) return;
+      prepared.add(vitest);
+      process.env[inputsVariable] = folderOf(vitest);
+      addCallersToChanges(vitest);
+      if (vitest.config.watch) watchInputs(vitest);
     },
-    // Vitest transforms all tests and their imports before it compares them with the related files.
     transform(code, id) {
-      // Vitest also transforms skerry itself, if that is linked rather than installed.
-      if (!importOfSkerry.test(code) || resolve(id).startsWith(ownFolder)) return;
-      callers.add(id);
-      const related = runner?.config.related;
-      const inputs = readInputs(folder, id);
-      runner?.vite.watcher.add([...(inputs ?? [])]);
-      if (related?.some((file) => inputs?.has(resolve(file)) ?? true)) related.push(id);
+      if (isUnknownCaller(code, id))
+        for (const file of runner!.config.related!.filter(existsSync)) this.addWatchFile(file);
     },
   };
+}
+
+const prepared = new WeakSet<Vitest>();
+
+const folderOf = ({ config }: Vitest): string => listFolder(config.root, config.testNamePattern);
+
+/** The modules whose scenarios load one of these files. */
+function callersOf(vitest: Vitest, files: readonly string[]): string[] {
+  return [...inputsByCaller(folderOf(vitest))]
+    .filter(([, inputs]) => files.some((file) => inputs.has(resolve(file))))
+    .map(([caller]) => withSlashes(caller))
+    .filter((caller) => !files.includes(caller));
+}
+
+/** For `vitest related` and `--changed`, a module has changed if one of its inputs has. */
+function addCallersToChanges(vitest: Vitest): void {
+  const { config, vcs } = vitest;
+  config.related?.push(...callersOf(vitest, config.related));
+  const findChangedFiles = vcs.findChangedFiles.bind(vcs);
+  vcs.findChangedFiles = async (options) => {
+    const changed = await findChangedFiles(options);
+    return [...changed, ...callersOf(vitest, changed)];
+  };
+}
+
+function watchInputs(vitest: Vitest): void {
+  const { watcher } = vitest.vite;
+  const folder = folderOf(vitest);
+  // By itself, Vitest only watches its root.
+  const watchAll = () => watcher.add([...inputsByCaller(folder).values()].flatMap((inputs) => [...inputs]));
+  watchAll();
+  // `emit('change')` does not reach the listeners of `all`.
+  watcher.on('all', (_, file) => {
+    if (resolve(file).startsWith(folder)) watchAll();
+    else for (const caller of callersOf(vitest, [file])) watcher.emit('change', caller);
+  });
 }

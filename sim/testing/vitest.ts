@@ -7,19 +7,19 @@
 import { expect } from 'vitest';
 import type { Model, Outcome } from '../engine/index.ts';
 import type { AssertOptions } from './check.ts';
-import { callingLocation } from './commands.ts';
+import { calledByTest } from './exits.ts';
 import { matchDeterministic, matchHolds, matchLinearizable } from './matchers.ts';
 import type { Sim } from './simulate/types.ts';
 
 expect.extend({
   toBeLinearizable(received: unknown, model: string | Model) {
-    return matchLinearizable(received, model);
+    return calledByTest(() => matchLinearizable(received, model));
   },
   toHold(received: unknown, check?: string, options: AssertOptions = {}) {
-    return matchHolds(callingLocation(), received, check, options);
+    return calledByTest((location) => matchHolds(location, received, check, options));
   },
   toBeDeterministic(received: unknown, options: AssertOptions = {}) {
-    return matchDeterministic(callingLocation(), received, options);
+    return calledByTest((location) => matchDeterministic(location, received, options));
   },
 });
 

@@ -1,14 +1,7 @@
-/** A test that passes has no report, so it prints what the user must know, once for each text. */
+/** What the user must know about a test that has passed. */
 import { engineLimits } from '../../reports/words/engines.ts';
 import type { Outcome, Protocol } from '../engine/index.ts';
 import type { Loaded } from '../sweep/load/load.ts';
-
-const warned = new Set<string>();
-
-export function warnOnce(text: string): void {
-  if (!warned.has(text)) console.warn(`skerry: ${text}`);
-  warned.add(text);
-}
 
 const sharedVariablesText = ({ name }: Protocol): string =>
   `the protocol "${name}" was passed as a value, so variables outside its programs have survived every crash. ` +

@@ -529,8 +529,6 @@ test.each<[object, string]>([
   [{ timing: { class: 'liveness', due: [] } }, 'never due'],
   [{ timing: { class: 'liveness', due: ['read'] } }, 'unknown stage'],
   [{ timing: { class: 'liveness', due: ['reads'], timeoutMs: Infinity } }, 'finite'],
-  [{ obligation: { class: 'liveness', due: ['reads'] } }, 'now called "timing"'],
-  [{ timing: { class: 'liveness', due: ['reads'], patienceMs: 100 } }, 'now called "timeoutMs"'],
 ])('a check with %j is rejected', (more, words) => {
   expect(() =>
     createCatalogue({ checks: [{ name: 'own', about: '', kind: 'history', judge() {}, ...more } as never] }),

@@ -91,7 +91,9 @@ export async function warnOfChanges(
   const isOtherEngine = Object.values(failure.services ?? {}).some(
     ({ engine }) => engine !== (wanted ?? engine),
   );
-  if (set !== undefined && existsSync(file) && !isOtherEngine) {
+  // So would it with another skerry, whose defaults are part of the hash.
+  const isOtherSkerry = failure.version !== version();
+  if (set !== undefined && existsSync(file) && !isOtherEngine && !isOtherSkerry) {
     const now = await loadScenario(file, { set }, failure.services);
     if (!now.ok || now.loaded.hash !== hash) {
       warn(`${file} has changed since the failure was recorded; this replays the scenario as it was then`);
@@ -132,9 +134,9 @@ export async function warnOfChanges(
   ) {
     warn(`the failure was recorded on Node ${failure.node}, and this is Node ${node}, so the run may differ`);
   }
-  if (failure.version !== version()) {
+  if (isOtherSkerry) {
     warn(
-      `the failure was recorded by skerry ${failure.version}, and this is ${version()}, so the run may differ`,
+      `skerry has changed: the failure was recorded by ${failure.version}, and this is ${version()}, so the run may differ`,
     );
   } else if (failure.program.hash !== loaded.programHash && rebuilt.length === 0) {
     warn('the program has changed since the failure was recorded, so the run may differ');

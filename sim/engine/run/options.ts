@@ -54,7 +54,7 @@ export interface RunHooks extends Pick<BuildOptions, 'driver' | 'setUp' | 'watch
   /** Saves when the system of a regression test is ready. Only runs of the same programs may share it. */
   readonly readinessCache?: WeakMap<Scenario, number | undefined>;
   /** Saves what a search method has worked out about a scenario for all of its seeds. Only runs of the same programs may share it. */
-  readonly methodCache?: WeakMap<Scenario, unknown>;
+  readonly methodCache?: WeakMap<WeakKey, unknown>;
   /** Performs the recorded run with which a search method confirms a finding, and may remember it for the report. */
   readonly remember?: (scenario: Scenario, seed: string, run: () => Promise<Outcome>) => Promise<Outcome>;
   /** Is called with the seed's run before its first event. It is not called for auxiliary runs, such as the fault-free one. */

@@ -22,19 +22,29 @@ const limits = { entries: 20_000, opened: 1_000, bytes: 200_000 };
 /** Each test loads its scenario again, so the folders below one are only searched once. */
 const searched = new Set<string>();
 
-/** The files in a folder or below it that look like env files by their names or their contents, and those in the folders above it in its project. */
+/** The env files in a folder, and in the folders above it in its project. */
+export const envFilesAbove = (folder: string): string[] =>
+  envFilesAmong([...foldersAbove(folder), folder].flatMap(pathsIn));
+
+/** Like `envFilesAbove`, but also those in the folders below it. */
 export function envFilesAround(folder: string): string[] {
-  const files = foldersAbove(folder).flatMap((above) =>
-    entriesIn(above).map(({ name }) => join(above, name)),
-  );
+  if (searched.has(folder)) return envFilesAbove(folder);
+  const files = foldersAbove(folder).flatMap(pathsIn);
   const folders = [folder];
-  for (const next of searched.has(folder) ? [folder] : folders) {
+  for (const next of folders) {
     if (files.length + folders.length > limits.entries) break;
     for (const entry of entriesIn(next))
       if (!skippedFolder.test(entry.name))
         (entry.isDirectory() ? folders : files).push(join(next, entry.name));
   }
   searched.add(folder);
+  return envFilesAmong(files);
+}
+
+const pathsIn = (folder: string): string[] => entriesIn(folder).map(({ name }) => join(folder, name));
+
+/** Those that look like env files by their names or their contents. */
+function envFilesAmong(files: readonly string[]): string[] {
   return files
     .filter((path) => !otherFormat.test(path))
     .filter(

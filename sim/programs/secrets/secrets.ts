@@ -1,6 +1,6 @@
 /**
- * The secrets of the projects that this thread has loaded: the values of their env files that git does not track. Runs use the real
- * values. Whatever is printed or saved goes through `masked`, and whatever skerry reads back through `unmasked`.
+ * The secrets of the working directory and of the projects that this thread has loaded: the values of their env files that git does not
+ * track. Runs use the real values. Whatever is printed or saved goes through `masked`, and whatever skerry reads back through `unmasked`.
  */
 
 import { existsSync } from 'node:fs';
@@ -9,12 +9,14 @@ import { withTexts } from '../../check/with-texts.ts';
 import { relativePath } from '../../platform/paths.ts';
 import { sha256 } from '../../platform/program-hash.ts';
 import { unguarded } from '../../sandbox/guards/guards.ts';
-import { type EnvFile, envFilesAround, readEnvFiles } from './env-files.ts';
+import { type EnvFile, envFilesAbove, envFilesAround, readEnvFiles } from './env-files.ts';
 import { secretName } from './forms.ts';
 import { Masker, maskedVariablesIn } from './masker.ts';
 
 /** Workers load projects too, but rarely print anything, so nothing is read before it is needed. */
 const unread = { folders: new Set<string>(), files: new Set<string>() };
+/** The env files of the working directory always count, whatever has been loaded. */
+let unreadHome: string | undefined = resolve('.');
 let files: readonly EnvFile[] = [];
 let masker = new Masker([]);
 
@@ -25,15 +27,17 @@ export const noteProject = (folder: string): void => void unread.folders.add(res
 export const noteEnvFile = (path: string): void => void unread.files.add(resolve(path));
 
 function currentMasker(): Masker {
-  if (unread.folders.size + unread.files.size === 0) return masker;
+  if (unreadHome === undefined && unread.folders.size + unread.files.size === 0) return masker;
   unguarded(() => {
     const paths = new Set([
       ...files.map(({ path }) => path),
       ...unread.files,
+      ...(unreadHome === undefined ? [] : envFilesAbove(unreadHome)),
       ...[...unread.folders].flatMap(envFilesAround),
     ]);
     files = readEnvFiles([...paths]);
   });
+  unreadHome = undefined;
   unread.folders.clear();
   unread.files.clear();
   const variablesOf = (isPublic: boolean) =>

@@ -6,7 +6,9 @@ import { dirname, extname, join, resolve } from 'node:path';
 import { isSeq, parseDocument } from 'yaml';
 import { z } from 'zod';
 import type { AcceptedFinding } from '../../../reports/result.ts';
+import { newerFormat } from '../../check/format-version.ts';
 import { type Cause, faultClasses, isSameCause, mayShow } from '../../check/index.ts';
+import { propertiesOf } from '../../check/plain.ts';
 import { pathsOf } from '../../engine/scenario/machines/section.ts';
 import { protocolsOf } from '../../engine/scenario/machines/spec.ts';
 import { isModulePath, splitModulePath } from '../../engine/scenario/module-path.ts';
@@ -23,7 +25,10 @@ import { haveSameRoutes, isSameBug, likenessOf, type Traits, traitsOf } from './
 
 const texts = z.array(text(1000));
 
+const schema = 1;
+
 const acceptedFile = map({
+  schema: z.literal(schema).optional(),
   accepted: z
     .array(
       map({
@@ -46,12 +51,12 @@ const acceptedFile = map({
 });
 
 export const acceptedFileName = 'skerry-accepted.yaml';
-const formerFileName = 'skerry-baseline.yaml';
 
 /** A longer list gets a line for each item, so that it can be read in a review. */
 const flowLengthMax = 70;
 
 const emptyText = `# Findings that do not fail skerry run. Delete an entry when its bug is fixed.
+schema: ${schema}
 accepted:
 `;
 
@@ -87,16 +92,6 @@ export class AcceptedFindings {
   static async load(): Promise<AcceptedFindings> {
     let folder = resolve('.');
     while (!existsSync(join(folder, acceptedFileName))) {
-      // Ignoring a file with the former name would fail every sweep that has an accepted finding, without a word about why.
-      if (existsSync(join(folder, formerFileName)))
-        throw new ModuleError([
-          {
-            file: near(join(folder, formerFileName)),
-            code: 'invalid-file',
-            message: 'this file has a new name',
-            hint: `rename it to ${acceptedFileName}`,
-          },
-        ]);
       if (dirname(folder) === folder || existsSync(join(folder, '.git')))
         return new AcceptedFindings(resolve(acceptedFileName), []);
       folder = dirname(folder);
@@ -108,6 +103,9 @@ export class AcceptedFindings {
     if (parseDocument(written).contents === null) return new AcceptedFindings(path, []);
     const { source, problems } = readYaml(written, near(path));
     if (problems.length > 0) throw new ModuleError(problems);
+    const newer = newerFormat(propertiesOf(source.root).schema, schema);
+    if (newer !== undefined)
+      throw new ModuleError([source.locate({ path: ['schema'], code: 'unsupported', ...newer })]);
     const { data, issues } = check(acceptedFile, source.root, []);
     if (data === undefined || issues.length > 0)
       throw new ModuleError(issues.map((issue) => source.locate(issue)));

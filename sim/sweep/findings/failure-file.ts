@@ -5,6 +5,7 @@ import { dirname, resolve } from 'node:path';
 import { z } from 'zod';
 import { jsonTape } from '../../../reports/formats/json.ts';
 import { parseTape } from '../../../reports/formats/stored.ts';
+import { newerFormat } from '../../check/format-version.ts';
 import { bySeverity } from '../../check/index.ts';
 import type { Finding } from '../../engine/explain/finding.ts';
 import { causeOf } from '../../engine/run/judging/causes.ts';
@@ -101,7 +102,6 @@ export class FailureFileError extends Error {
     | 'damaged'
     | 'other'
     | 'newer-version'
-    | 'older-version'
     | 'only-in-test'
     | 'needs-secrets'
     | 'other-servers';
@@ -115,6 +115,7 @@ export class FailureFileError extends Error {
   }
 }
 
+/** The first released format has this number. */
 const schemaNumber = 6;
 const word = z.string();
 const byPath = z.record(word, word);
@@ -192,7 +193,7 @@ const StoredSmallest = z.object({
 });
 
 const Stored = z.object({
-  schema: z.literal(schemaNumber),
+  schema: z.literal(schemaNumber).optional(),
   tool: z.literal('skerry'),
   version: word,
   node: word,
@@ -469,19 +470,14 @@ function parseFailure(text: string, file: string): Failure {
     throw new FailureFileError(file, 'other', reason);
   }
   const { schema, version: writer } = raw as { schema?: unknown; version?: unknown };
-  if (typeof schema === 'number' && schema > schemaNumber) {
-    const reason = `it was written by skerry ${writer}, which is newer than this one (${version()})`;
-    throw new FailureFileError(file, 'newer-version', `${reason}; update skerry to replay it`);
-  }
-  if (typeof schema === 'number' && schema < schemaNumber) {
-    const reason =
-      'it has a format that this version of skerry no longer reads; run its scenario again to get a new one';
-    throw new FailureFileError(file, 'older-version', reason);
-  }
-  if (schema === undefined) {
-    const reason = 'skerry wrote it, but it is not a failure file: it has no "schema"';
-    throw new FailureFileError(file, 'other', reason);
-  }
+  if ('sweeps' in raw) throw new FailureFileError(file, 'other', 'it is a JSON report, not a failure file');
+  const newer = newerFormat(schema, schemaNumber);
+  if (newer !== undefined)
+    throw new FailureFileError(
+      file,
+      'newer-version',
+      `${newer.message}; upgrade to skerry ${writer}, which wrote it`,
+    );
   const parsed = Stored.safeParse(raw);
   if (!parsed.success) {
     const { path, message } = parsed.error.issues[0]!;

@@ -3,6 +3,7 @@ import { once } from 'node:events';
 import { createWriteStream, type WriteStream } from 'node:fs';
 import { mkdir } from 'node:fs/promises';
 import { dirname } from 'node:path';
+import { masked } from '../../programs/secrets/secrets.ts';
 
 export class LineFile {
   readonly #stream: WriteStream;
@@ -24,7 +25,7 @@ export class LineFile {
 
   /** @param line without line break */
   add(line: string): void {
-    this.#stream.write(`${line}\n`);
+    this.#stream.write(`${masked(line)}\n`);
   }
 
   /** Resolves when all lines are written; rejects if any could not be. */

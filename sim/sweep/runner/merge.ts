@@ -1,5 +1,6 @@
 /** Combines the results of several sweeps of the same scenarios into one. */
 
+import { reportSchemaVersion } from '../../../reports/formats/json.ts';
 import {
   byImportance,
   bySize,
@@ -11,6 +12,7 @@ import {
   storedSweeps,
 } from '../../../reports/index.ts';
 import { catalogue as builtIn } from '../../../scenarios/catalogue.ts';
+import { newerFormat } from '../../check/format-version.ts';
 import { same } from '../../check/plain.ts';
 import {
   type Catalogue,
@@ -59,6 +61,9 @@ async function reportIn(path: string): Promise<JsonReport> {
     const hint = 'Run that shard again, or leave out its report.';
     throw new UsageError(`the report ${path} is not JSON, or was cut off`, hint);
   });
+  const newer = newerFormat(report?.schema, reportSchemaVersion);
+  if (newer !== undefined && report?.tool === 'skerry' && !('seed' in report))
+    throw new UsageError(`${path}: ${newer.message}`, `Upgrade to skerry ${report.version}, which wrote it.`);
   if (report?.tool !== 'skerry' || !Array.isArray(report.sweeps) || !Array.isArray(report.results)) {
     throw new UsageError(
       `${path} is not a report from skerry run`,

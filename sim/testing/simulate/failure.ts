@@ -8,7 +8,8 @@ import { testCheck } from '../../engine/verdict/results.ts';
 import { withVariable } from '../../platform/shell.ts';
 import { masked } from '../../programs/secrets/secrets.ts';
 import { errorLike, SimulationError } from '../check.ts';
-import { type TestLocation, testCommand } from '../commands.ts';
+import { testCommand } from '../commands.ts';
+import type { TestLocation } from '../location.ts';
 import type { TestRun } from './search.ts';
 
 const name = 'simulate';

@@ -11,8 +11,8 @@ import { readValue } from '../../engine/scenario/notation/source.ts';
 import { loadCatalogue } from '../../sweep/load/catalogue.ts';
 import { withBases } from '../../sweep/load/drafts.ts';
 import type { Loaded } from '../../sweep/load/load.ts';
-import type { TestLocation } from '../commands.ts';
 import { type InputOptions, ScenarioError, type ScenarioValue } from '../input.ts';
+import type { TestLocation } from '../location.ts';
 import type {
   CheckEntry,
   ObjectWorkload,

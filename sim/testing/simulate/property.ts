@@ -1,8 +1,9 @@
 /** Runs `simulate` inside a property of fast-check, which calls it again and again with other values. */
 import { getOrCreate } from '../../check/collections.ts';
 import { propertiesOf } from '../../check/plain.ts';
-import type { TestLocation } from '../commands.ts';
-import { isCalledByProperty, vitestWorker } from '../current-test.ts';
+import { isCalledByProperty } from '../calling-property.ts';
+import { vitestWorker } from '../current-test.ts';
+import type { TestLocation } from '../location.ts';
 import type { TestRun } from './search.ts';
 
 /** A property fails once it has discarded this many calls in a row. */

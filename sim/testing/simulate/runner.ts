@@ -13,9 +13,9 @@ import { watchLoading } from '../../sandbox/harness/this-thread.ts';
 import type { LoadedModule } from '../../sandbox/modules/modules.ts';
 import type { Loaded } from '../../sweep/load/load.ts';
 import { abortedOutcome } from '../../sweep/runner/aborted.ts';
-import type { TestLocation } from '../commands.ts';
 import { type CurrentTest, vitestWorker } from '../current-test.ts';
 import { asScenarioError } from '../input.ts';
+import type { TestLocation } from '../location.ts';
 import { recordInputs } from '../test-inputs.ts';
 
 // Captured at load, because the guards of a run replace it.
@@ -28,11 +28,7 @@ const restartsMax = 50;
 let lastRun: Promise<unknown> = Promise.resolve();
 
 /** Whether Vitest is loading a module, which takes real time. */
-function isImporting(): boolean {
-  const { resolvingModules, evaluatedModules, moduleCache } = vitestWorker() ?? {};
-  if (resolvingModules !== undefined) return resolvingModules.size > 0 && evaluatedModules !== undefined;
-  return moduleCache !== undefined && [...moduleCache.values()].some(({ resolving }) => resolving);
-}
+const isImporting = (): boolean => vitestWorker()?.resolvingModules.size > 0;
 
 export class Runner {
   readonly test: CurrentTest;

@@ -38,7 +38,7 @@ export interface TestRun<Plan> {
 export interface ShrinkControl<Plan> {
   /** Whether it must stop before its budget is spent. */
   isStopped(): boolean;
-  onGain(run: Pick<TestRun<Plan>, 'testCase' | 'outcome'>): void;
+  onGain(run: Pick<TestRun<Plan>, 'testCase' | 'draws' | 'outcome'>): void;
 }
 
 export interface Search<Plan> {

@@ -1,11 +1,11 @@
 /** The function `simulate`. **Read this file first.** */
 import { currentHeartbeat } from '../../sandbox/guards/pump.ts';
-import { callingLocation, type TestLocation } from '../commands.ts';
 import { type CurrentTest, currentTest, mustBeAwaited } from '../current-test.ts';
+import { calledByTest, warnOnce } from '../exits.ts';
+import type { TestLocation } from '../location.ts';
 import type { ObjectWorkloadName, ProtocolChoice, ServerOf } from '../names/types.ts';
 import { identityOf, SavedFailures } from '../saved-failures.ts';
 import { seedsFor } from '../seeds.ts';
-import { warnOnce } from '../warnings.ts';
 import { BodySearch } from './body-search.ts';
 import {
   type AnyOptions,
@@ -60,13 +60,16 @@ export function simulate(
   options: Options & { workload?: never; scenario?: never },
   body: (sim: Sim) => unknown,
 ): Promise<void>;
-export async function simulate(...given: unknown[]): Promise<void> {
+export function simulate(...given: unknown[]): Promise<void> {
+  return calledByTest((location) => simulateAt(location, given));
+}
+
+async function simulateAt(location: TestLocation, given: readonly unknown[]): Promise<void> {
   const [options, body] = typeof given[0] === 'function' ? [{}, given[0]] : given;
   if (typeof body !== 'function' || typeof options === 'string' || typeof given.at(-1) !== 'function')
     throw new TypeError(
       "simulate takes a body, with or without options before it, as in test('a name', () => simulate(async (sim) => { … }))",
     );
-  const location = callingLocation();
   const property = callingProperty(location);
   await mustBeAwaited('simulate', async () => {
     const parts = await prepare(

@@ -2,7 +2,8 @@
 import { printableLines, traceLines } from '../../../reports/index.ts';
 import { masked } from '../../programs/secrets/secrets.ts';
 import type { Loaded } from '../../sweep/load/load.ts';
-import type { TestLocation } from '../commands.ts';
+import { print } from '../exits.ts';
+import type { TestLocation } from '../location.ts';
 import type { SavedFailures, TestCase } from '../saved-failures.ts';
 import { seedInFocus } from '../seeds.ts';
 import { warningsOfPass } from '../warnings.ts';
@@ -53,6 +54,8 @@ export class SimulatedTest<Plan> {
     for (const testCase of saved.read(warn)) {
       const run = await this.#replay(testCase);
       if (search.isDisarmed(testCase, run)) warn(saved.disarmedText);
+      const otherValues = saved.otherValuesText(testCase, run.draws.texts);
+      if (otherValues !== undefined) warn(otherValues);
     }
     await this.#tryOut();
     const runs: TestRun<Plan>[] = [];
@@ -186,7 +189,7 @@ export class SimulatedTest<Plan> {
   async #runInFocus(seed: string): Promise<void> {
     const { search, location } = this.#parts;
     const run = await search.run(caseOf(seed), 'full');
-    console.log(printableLines([`seed ${seed}: ${run.outcome.verdict}`, ...traceLines(masked(run.outcome))]));
+    print(printableLines([`seed ${seed}: ${run.outcome.verdict}`, ...traceLines(masked(run.outcome))]));
     if (run.hasFailed || run.outcome.verdict === 'inconclusive')
       throw failureError(location, run, { seed, notes: [] });
   }
@@ -213,8 +216,8 @@ export class SimulatedTest<Plan> {
     replacesSaved = false,
   ): Promise<Error> {
     const { search, saved, runner, location } = this.#parts;
-    const save = ({ testCase, outcome }: Pick<TestRun<Plan>, 'testCase' | 'outcome'>) =>
-      saved.save(testCase, outcome.violations[0]!.message, replacesSaved);
+    const save = ({ testCase, draws, outcome }: Pick<TestRun<Plan>, 'testCase' | 'draws' | 'outcome'>) =>
+      saved.save(testCase, draws.texts, outcome.violations[0]!.message, replacesSaved);
     const { seed } = failed.testCase;
     // A run that hangs would take seconds each time.
     if (failed.outcome.isAborted) return failureError(location, failed, { seed, notes: [] });

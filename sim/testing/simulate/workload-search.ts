@@ -87,7 +87,8 @@ export class WorkloadSearch implements Search<Scenario> {
         budget: shrinkBudget,
         nowMs: () => 0,
         isStopped,
-        onGain: (plan, outcome) => onGain({ testCase: { seed: outcome.seed, drawn, plan }, outcome }),
+        onGain: (plan, outcome) =>
+          onGain({ testCase: { seed: outcome.seed, drawn, plan }, draws: recorded.draws, outcome }),
       },
     );
     if (shrunk === undefined) return recorded;

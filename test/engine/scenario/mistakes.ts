@@ -42,7 +42,7 @@ export const mistakes: Readonly<Record<string, Mistakes>> = {
       [`${LEAST}seeds: [12345678901234567890]\n`, '4:9 out-of-range ..9007199254740991'],
       [`${LEAST}network: { loss: [1%\n`, '5:1 syntax', '5:1 syntax'],
       ['name: ""\n', '1:1 missing', '1:7 out-of-range 1..'],
-      ['schema: 2\nname: least\nprotocol: locks/redlock\n', '1:9 invalid-value 1'],
+      ['schema: 2\nname: least\nprotocol: locks/redlock\n', '1:9 unsupported'],
       ['schema: 1\nname: x\nprotocol: pxos\n', '3:11 unknown-name pxos→paxos'],
       ['schema: 1\nname: x\nprotocol: raft\n', '3:11 unknown-name raft'],
       ['schema: 1\nname: x\nprotocol: ./my.ts\n', '3:11 not-found'],

@@ -2,7 +2,7 @@
 
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { expect, test, vi } from 'vitest';
+import { expect, test } from 'vitest';
 import { parse } from 'yaml';
 import { AcceptedFindings } from '../../../sim/sweep/findings/accepted-findings.ts';
 import { acceptingProject, booking } from './accepting.ts';
@@ -99,12 +99,4 @@ test('an end state may gain and lose columns, but not change their values', asyn
   const { standingOf } = await accepting(refund({ 'db/refunds.amount': '10', 'db/refunds.note': 'x' }));
   expect(standingOf(refund({ 'db/refunds.amount': '10', 'db/refunds.currency': 'EUR' }))).toBe('accepted');
   expect(standingOf(refund({ 'db/refunds.amount': '0', 'db/refunds.note': 'x' }))).toBe('new');
-});
-
-test('a file with the former name is not silently ignored', async () => {
-  write('skerry-baseline.yaml');
-  const cwd = vi.spyOn(process, 'cwd').mockReturnValue(folderOf());
-  await expect(AcceptedFindings.load().finally(() => cwd.mockRestore())).rejects.toMatchObject({
-    problems: [{ hint: 'rename it to skerry-accepted.yaml' }],
-  });
 });

@@ -124,7 +124,7 @@ test('other files are rejected', async () => {
     ['[]', 'other'],
     ['{ "tool": "skerry", "results": [] }', 'other'],
     [edited((stored) => Object.assign(stored, { schema: 7, version: '9.0.0' })), 'newer-version'],
-    [edited((stored) => Object.assign(stored, { schema: 5 })), 'older-version'],
+    [edited((stored) => Object.assign(stored, { schema: 5 })), 'damaged'],
     [edited((stored) => Object.assign(stored, { events: -1 })), 'damaged'],
     [edited((stored) => Object.assign(stored, { violations: [] })), 'damaged'],
     [edited((stored) => Object.assign(stored, { seed: 'another' })), 'damaged'],

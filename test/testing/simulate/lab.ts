@@ -4,8 +4,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { onTestFinished } from 'vitest';
 import type { SimulationError } from '../../../sim/testing/check.ts';
-import { callingLocation } from '../../../sim/testing/commands.ts';
 import { currentTest } from '../../../sim/testing/current-test.ts';
+import { callingLocation } from '../../../sim/testing/location.ts';
 import type { SavedFailure } from '../../../sim/testing/saved-failures.ts';
 import type { AnyOptions } from '../../../sim/testing/simulate/options.ts';
 import { callingProperty } from '../../../sim/testing/simulate/property.ts';
@@ -30,7 +30,7 @@ export class Lab {
   /** The failures in the file, the latest first. */
   // biome-ignore lint/suspicious/noExplicitAny: the plan depends on the kind of test
   get saved(): SavedFailure<any>[] {
-    return Object.values<SavedFailure<unknown>[]>(JSON.parse(readFileSync(this.file, 'utf8'))).flat();
+    return Object.values<SavedFailure<unknown>[]>(JSON.parse(readFileSync(this.file, 'utf8')).tests).flat();
   }
 
   async simulate(options: AnyOptions, body: Body): Promise<void> {

@@ -1,7 +1,7 @@
 /** `simulate` inside the properties of fast-check. */
 import { fc, test } from '@fast-check/vitest';
 import { expect, onTestFinished } from 'vitest';
-import { simulate } from '../../../sim/testing/simulate/simulate.ts';
+import { simulate } from '../../../sim/testing/sim.ts';
 import type { Sim } from '../../../sim/testing/simulate/types.ts';
 import { checkProperty } from '../../check-property.ts';
 import { Lab } from './lab.ts';
@@ -83,4 +83,19 @@ test('a property may abandon its call, as fast-check does when its time is up', 
   const abandon = async () => void calls.push(simulate({ faults: [] }, (sim) => sim.sleep('1s')));
   await fc.assert(fc.property(lists, abandon), { numRuns: 1 });
   expect(calls).toHaveLength(1);
+});
+
+test.each([
+  ['no plugin', []],
+  ['a timeout', [fc.timeout(60_000)]],
+  ['a time limit', [fc.interruptAfterTimeLimit(60_000)]],
+  ['hooks', [fc.beforeEach(async () => {}), fc.afterEach(async () => {})]],
+])('a call after an await still runs one seed, with %s', async (_, plugins) => {
+  let runs = 0;
+  const property = fc.property(lists, async () => {
+    await new Promise(setImmediate);
+    await simulate({ faults: [] }, () => void runs++);
+  });
+  await fc.assert(property, { numRuns: 3, plugins });
+  expect(runs).toBe(3);
 });

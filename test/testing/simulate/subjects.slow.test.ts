@@ -1,8 +1,8 @@
 /** The default effort passes each correct subject, and finds each planted bug. */
 import { describe, expect, test } from 'vitest';
 import { installWrappers } from '../../../sim/sandbox/guards/guards.ts';
-import { callingLocation } from '../../../sim/testing/commands.ts';
 import { currentTest } from '../../../sim/testing/current-test.ts';
+import { callingLocation } from '../../../sim/testing/location.ts';
 import { caseOf } from '../../../sim/testing/simulate/search.ts';
 import { prepare } from '../../../sim/testing/simulate/simulate.ts';
 import { hasPackages, inPackages, withoutPackages } from '../../packages/installed.ts';

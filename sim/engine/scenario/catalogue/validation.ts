@@ -47,7 +47,6 @@ export function validateProtocol(protocol: unknown): string | undefined {
   if (error !== undefined) return error;
   const { name, roles, options } = protocol as { name: string; roles: Properties; options: Properties };
   const called = `protocol "${name}"`;
-  if ('promises' in (protocol as object)) return renamed(called, 'promises', 'guarantees');
   if (Object.keys(roles).length === 0) return `${called} has no role`;
   const roleError = firstOf(Object.entries(roles), ([role, value]) => {
     const shape = { prefix: 'string', count: 'number', program: 'function' } as const;
@@ -119,15 +118,9 @@ function validateCheck(check: unknown): string | undefined {
   }
 }
 
-/** The error for a key of an earlier version, which would otherwise be ignored. */
-const renamed = (called: string, from: string, to: string): string =>
-  `${called} has the key "${from}", which is now called "${to}"`;
-
 function validateCheckTiming(called: string, check: Check): string | undefined {
-  if ('obligation' in check) return renamed(called, 'obligation', 'timing');
   if (check.timing === undefined) return undefined;
   const timing = { ...timingOfCheck(check) };
-  if ('patienceMs' in timing) return renamed(called, 'patienceMs', 'timeoutMs');
   const { class: checkClass, due, timeoutMs = 0, severity = 'data' } = timing;
   if (!checkClasses.includes(checkClass))
     return `${called} has an unknown class, "${checkClass}"; ${hintFor(String(checkClass), checkClasses)}`;

@@ -1,6 +1,7 @@
 /** Turns a text, or a value that a module exports, into a scenario, or into all its problems. */
 
 import { distinctBy } from '../../../check/collections.ts';
+import { newerFormat } from '../../../check/format-version.ts';
 import { isMap } from '../../../check/plain.ts';
 import type { Catalogue } from '../catalogue/catalogue.ts';
 import { keepsGuarantees } from '../guarantees.ts';
@@ -103,6 +104,10 @@ function checkAll(
     const issue: Issue = { path: [], code: 'invalid-value', expected: ['map'], message, hint };
     return { scenario: undefined, issues: [issue] };
   }
+  // Its other keys would only be misunderstood.
+  const newer = newerFormat(root.schema, 1);
+  if (newer !== undefined)
+    return { scenario: undefined, issues: [{ path: ['schema'], code: 'unsupported', ...newer }] };
   const sections: Record<string, unknown> = {};
   const shape = sectionsOf(catalogue);
   const issues = Object.keys(root)

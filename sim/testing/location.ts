@@ -1,0 +1,25 @@
+/** Finds the test that has called skerry. */
+import { isInPackage } from '../platform/paths.ts';
+import { framesOf, stackHere, whereIn } from '../sandbox/guards/nondeterminism.ts';
+
+/** The location of a test. */
+export interface TestLocation {
+  /** The file of the test, relative to the working directory if it is inside. */
+  readonly file?: string;
+  /** Stack lines for an error that points there. */
+  readonly frames?: readonly string[];
+}
+
+/** The caller of skerry, usually a test. */
+export function callingLocation(): TestLocation {
+  const frames = foreignFrames(stackHere());
+  const where = whereIn(framesOf(frames[0] ?? ''));
+  return where === undefined ? { frames } : { file: where.file, frames };
+}
+
+/** The lines of a stack that belong neither to Node nor to a package. */
+export const foreignFrames = (stack: string): string[] =>
+  stack
+    .split('\n')
+    .filter((line) => /^\s+at /.test(line) && !isInPackage(line))
+    .filter((line) => whereIn(framesOf(line)) !== undefined);
