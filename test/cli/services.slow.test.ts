@@ -140,7 +140,7 @@ describe.skipIf(!hasServers)(`real servers (${withoutServers})`, () => {
   test('without a compiler, say how to get one', async () => {
     const { start, folder } = project();
     const { status, output } = await start(1, { CC: 'no-such-compiler', XDG_CACHE_HOME: folder }).ended;
-    expect(output).toMatch(/no-such-compiler.*apt-get install gcc/s);
+    expect(output).toMatch(/no-such-compiler.*install GCC 16/s);
     expect(status).toBe(64);
   });
 

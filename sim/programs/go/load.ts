@@ -22,10 +22,8 @@ const prepared = new Map<string, Code & { readonly hash: string }>();
 
 /** Each thread has its own. The limit is enough for a cluster of large programs. */
 const instances = new InstancePool(512 * 2 ** 20);
-/** A pool that keeps nothing. */
-const newInstances = new InstancePool(0);
 
-function codeOf({ file, hash, glue, canReuseMemory }: GoBinary): Code {
+function codeOf({ file, hash, glue }: GoBinary): Code {
   if (prepared.get(file)?.hash !== hash) {
     const bytes = readFileSync(file);
     const evaluate = compileFunction(glue, ['globalThis', ...glueGlobals], { filename: 'node:wasm_exec' });
@@ -34,7 +32,7 @@ function codeOf({ file, hash, glue, canReuseMemory }: GoBinary): Code {
       hash,
       borrowInstance(imports) {
         module ??= new (globalThis as Untyped).WebAssembly.Module(bytes) as object;
-        return (canReuseMemory ? instances : newInstances).borrow(module, imports);
+        return instances.borrow(module, imports);
       },
       evaluateGlue: (globals: Untyped) => evaluate(globals, ...glueGlobals.map((name) => globals[name])),
     });

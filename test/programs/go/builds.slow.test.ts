@@ -1,7 +1,7 @@
 /** Building Go programs: modules, shims for dependencies, the cache, and what is said when a build fails. */
 import { execFileSync } from 'node:child_process';
 import { subscribe, unsubscribe } from 'node:diagnostics_channel';
-import { cpSync, readdirSync, readFileSync, statSync, symlinkSync } from 'node:fs';
+import { chmodSync, cpSync, readdirSync, readFileSync, statSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { strToU8, zipSync } from 'fflate';
@@ -17,7 +17,7 @@ const { folder, write } = workplace('built');
 type Files = Readonly<Record<string, string>>;
 
 function project(name: string, files: Files): string {
-  for (const [file, text] of Object.entries({ 'go.mod': 'module example.com/app\ngo 1.22\n', ...files }))
+  for (const [file, text] of Object.entries({ 'go.mod': 'module example.com/app\ngo 1.27\n', ...files }))
     write(join(name, file), text);
   return name;
 }
@@ -35,7 +35,7 @@ const contentsOf = (name: string) =>
 
 /** Adds a module to a proxy that consists of files. See https://go.dev/ref/mod#goproxy-protocol. */
 function publish(path: string, files: Files): void {
-  const all = { 'go.mod': `module ${path}\ngo 1.22\n`, ...files };
+  const all = { 'go.mod': `module ${path}\ngo 1.27\n`, ...files };
   const zipped = zipSync(
     Object.fromEntries(Object.entries(all).map(([name, text]) => [`${path}@v1.0.0/${name}`, strToU8(text)])),
   );
@@ -174,10 +174,20 @@ describe.skipIf(!hasGo)(`a build (${withoutGo})`, () => {
   });
 });
 
+test('an older Go is refused by its version', async () => {
+  write('old/bin/go', `#!/bin/sh\necho '{ "GOVERSION": "go1.26.8" }'\n`);
+  chmodSync(join(folder, 'old/bin/go'), 0o755);
+  vi.stubEnv('PATH', join(folder, 'old/bin'));
+  write('old/main.go', 'package main\n');
+  await expect(build('old').finally(() => vi.unstubAllEnvs())).rejects.toThrow(
+    'skerry needs Go 1.27 or later, and this is go1.26.8',
+  );
+});
+
 test('without Go, the error says what to install', async () => {
   vi.stubEnv('PATH', '');
   write('lonely/main.go', 'package main\n');
   await expect(build('lonely').finally(() => vi.unstubAllEnvs())).rejects.toMatchObject({
-    hint: expect.stringContaining('install Go 1.22'),
+    hint: expect.stringContaining('install Go 1.27'),
   });
 });

@@ -84,7 +84,7 @@ func main() {
 	entries, _ := os.ReadDir("data")
 	fmt.Println(len(names), slices.IsSorted(names), entries[0].Name())
 }`;
-    const n = projectOf({ 'go.mod': 'module lister\n\ngo 1.21\n', 'main.go': main });
+    const n = projectOf({ 'go.mod': 'module lister\n\ngo 1.27\n', 'main.go': main });
     await assertBody(
       { machines: { n }, linux: { unsortedDirectories: true }, seeds: ['1'], twice: false },
       async (sim) => {

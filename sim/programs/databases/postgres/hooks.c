@@ -9,7 +9,6 @@
  * The commit itself takes time in `fsync`, while its rows are locked but not yet visible. With replication, it may take more
  * time after that; see `woke_log_sender`.
  */
-#include <stdbool.h>
 #include <stddef.h>
 #include <string.h>
 
@@ -48,7 +47,7 @@ FROM_POSTGRES void get_share_path(const char *program, char *folder);
 
 enum { OAT_FUNCTION_EXECUTE = 4, MAXPGPATH = 1024 };
 
-int is_postgres(void) { return &ExecutorStart_hook != NULL; }
+int is_postgres(void) { return &ExecutorStart_hook != nullptr; }
 
 /* ---- Overlapping statements ---- */
 
@@ -85,14 +84,14 @@ static void *next_row(struct node *node) {
 static bool intercept_rows(struct node *node, void *unused) {
   /* EXPLAIN ANALYZE uses the same field to count rows. */
   if (!node->instrumentation) node->next_row = next_row;
-  return (planstate_tree_walker ? planstate_tree_walker : planstate_tree_walker_impl)(node, intercept_rows, NULL);
+  return (planstate_tree_walker ? planstate_tree_walker : planstate_tree_walker_impl)(node, intercept_rows, nullptr);
 }
 
 static void start_statement(struct query *query, int flags) {
   standard_ExecutorStart(query, flags);
   if (query->root->state != query->state) refuse(UNKNOWN_VERSION, "");
   if (tracks_changes(query->text)) return;
-  intercept_rows(query->root, NULL);
+  intercept_rows(query->root, nullptr);
   step(16);
 }
 

@@ -2,6 +2,7 @@
 import { spawnSync } from 'node:child_process';
 import { closeSync, openSync, readFileSync, readSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
+import { compileC, compilerHint, standardFlag } from '../../../platform/c-compiler.ts';
 import { inherited } from '../../../platform/inherited.ts';
 import { packageRoot } from '../../../platform/installation.ts';
 import { cachedFile, digest } from '../../../platform/user-cache.ts';
@@ -12,7 +13,7 @@ const pathOf = (name: string) => fileURLToPath(new URL(`sim/programs/databases/$
 const sources = ['real/preload.c', 'postgres/hooks.c', 'redis/module.c'].map(pathOf);
 const header = pathOf('real/preload.h');
 /** Fortified headers would define some of the same functions. */
-const flags = ['-O2', '-shared', '-fPIC', '-U_FORTIFY_SOURCE'];
+const flags = [standardFlag, '-O2', '-shared', '-fPIC', '-U_FORTIFY_SOURCE'];
 const libraries = ['-ldl', '-lpthread', '-lrt'];
 const libraryFd = 5;
 /** The path by which a server knows the library. */
@@ -32,7 +33,7 @@ interface ProgramOptions {
  */
 export function libraryPath(): string {
   compiled ??= cachedFile(
-    `preload-${digest(...[...sources, header].map((file) => readFileSync(file)), process.arch, inherited('glibc', glibcVersion))}.so`,
+    `preload-${digest(...[...sources, header].map((file) => readFileSync(file)), ...flags, process.arch, inherited('glibc', glibcVersion))}.so`,
     compile,
   );
   return compiled;
@@ -87,21 +88,7 @@ function glibcVersion(): string {
 }
 
 function compile(output: string): void {
-  const compiler = process.env.CC || 'cc';
-  const { error, status, stderr } = spawnSync(compiler, [...flags, '-o', output, ...sources, ...libraries], {
-    encoding: 'utf8',
-  });
-  const hint = 'install a compiler and the C library headers: apt-get install gcc libc6-dev';
-  if (error !== undefined)
-    throw new DatabaseError(
-      `a C compiler is needed for a one-time build step, but ${compiler} was not found`,
-      hint,
-    );
-  if (status !== 0) {
-    const reason = stderr.split('\n').find((line) => line.includes('error')) ?? stderr.trim();
-    throw new DatabaseError(
-      `a C compiler is needed for a one-time build step, but ${compiler} failed: ${reason}`,
-      hint,
-    );
-  }
+  const problem = compileC([...flags, '-o', output, ...sources, ...libraries]);
+  if (problem !== undefined)
+    throw new DatabaseError(`a C compiler is needed for a one-time build step, but ${problem}`, compilerHint);
 }

@@ -47,8 +47,8 @@
 #include "preload.h"
 
 /* The function of the C library that ours hides. */
-#define REAL(name) ({ static __typeof__(&name) real; real ? real : (real = dlsym(RTLD_NEXT, #name)); })
-#define ALIAS(name, target) extern __typeof__(name) name __attribute__((alias(#target)))
+#define REAL(name) ({ static typeof(&name) real; real ? real : (real = dlsym(RTLD_NEXT, #name)); })
+#define ALIAS(name, target) extern typeof(name) name __attribute__((alias(#target)))
 #define FAIL(code) (errno = (code), -1)
 #define NEVER INT64_MAX
 
@@ -122,14 +122,14 @@ struct endpoint { int64_t connection; struct sockaddr_in peer; };
 static struct tcp { int is_open, is_listening, feed; struct sockaddr_in own; struct endpoint remote; } sockets[FDS_MAX];
 static int sockets_end;
 
-static struct tcp *tcp_of(int fd) { return fd >= 0 && fd < sockets_end && sockets[fd].is_open ? &sockets[fd] : NULL; }
+static struct tcp *tcp_of(int fd) { return fd >= 0 && fd < sockets_end && sockets[fd].is_open ? &sockets[fd] : nullptr; }
 
 /* Connection 0 is the listening socket. */
 static struct tcp *find_tcp(int64_t connection) {
   for (struct tcp *tcp = sockets; tcp < sockets + sockets_end; tcp++) {
     if (tcp->is_open && (connection ? tcp->remote.connection == connection : tcp->is_listening)) return tcp;
   }
-  return NULL;
+  return nullptr;
 }
 
 int socket(int domain, int type, int protocol) {
@@ -151,12 +151,12 @@ int bind(int fd, __CONST_SOCKADDR_ARG address, socklen_t size) {
 int listen(int fd, int backlog) {
   if (!tcp_of(fd)) return FAIL(ENOTSOCK);
   sockets[fd].is_listening = 1;
-  report(LISTENING, 1, 0, 0, NULL, 0);
+  report(LISTENING, 1, 0, 0, nullptr, 0);
   return 0;
 }
 
 static int copy_address(const struct sockaddr_in *from, __SOCKADDR_ARG to, socklen_t *size) {
-  if (to.__sockaddr__ == NULL) return 0;
+  if (to.__sockaddr__ == nullptr) return 0;
   memcpy(to.__sockaddr__, from, *size < sizeof *from ? *size : sizeof *from);
   *size = sizeof *from;
   return 0;
@@ -179,7 +179,7 @@ int connect(int fd, __CONST_SOCKADDR_ARG address, socklen_t size) {
   if (!tcp_of(fd)) return FAIL(ENOTSOCK);
   struct endpoint remote = {-++shared->connections_made, *address.__sockaddr_in__};
   sockets[fd].remote = remote;
-  report(CONNECTING, remote.connection, ntohl(remote.peer.sin_addr.s_addr), ntohs(remote.peer.sin_port), NULL, 0);
+  report(CONNECTING, remote.connection, ntohl(remote.peer.sin_addr.s_addr), ntohs(remote.peer.sin_port), nullptr, 0);
   return 0;
 }
 
@@ -197,7 +197,7 @@ int getaddrinfo(const char *name, const char *port, const struct addrinfo *hints
   struct addrinfo numeric = hints ? *hints : (struct addrinfo){0};
   char variable[128];
   snprintf(variable, sizeof variable, "host_%s", name ? name : "");
-  const char *address = numeric.ai_flags & AI_NUMERICHOST ? NULL : getenv(variable);
+  const char *address = numeric.ai_flags & AI_NUMERICHOST ? nullptr : getenv(variable);
   numeric.ai_flags = (numeric.ai_flags | AI_NUMERICHOST) & ~AI_ADDRCONFIG;
   return REAL(getaddrinfo)(address ? address : name, port, &numeric, found);
 }
@@ -214,8 +214,8 @@ int close(int fd) {
   if (tcp) {
     tcp->is_open = 0;
     syscall(SYS_close, tcp->feed);
-    if (tcp->is_listening) report(LISTENING, 0, 0, 0, NULL, 0);
-    if (tcp->remote.connection) report(CLOSED, tcp->remote.connection, 0, 0, NULL, 0);
+    if (tcp->is_listening) report(LISTENING, 0, 0, 0, nullptr, 0);
+    if (tcp->remote.connection) report(CLOSED, tcp->remote.connection, 0, 0, nullptr, 0);
   }
   return syscall(SYS_close, fd);
 }
@@ -227,8 +227,8 @@ static void deliver(const struct turn *turn, const char *bytes) {
     struct endpoint remote = {turn->a, {AF_INET, htons(turn->b & 0xffff), {htonl(turn->b >> 16)}}};
     syscall(SYS_write, tcp->feed, &remote, sizeof remote);
   } else if (turn->kind == RECEIVE) {
-    ssize_t taken = syscall(SYS_sendto, tcp->feed, bytes, turn->size, MSG_DONTWAIT | MSG_NOSIGNAL, NULL, 0);
-    if (taken < turn->size) report(CONGESTED, turn->a, taken < 0 ? 0 : taken, 0, NULL, 0);
+    ssize_t taken = syscall(SYS_sendto, tcp->feed, bytes, turn->size, MSG_DONTWAIT | MSG_NOSIGNAL, nullptr, 0);
+    if (taken < turn->size) report(CONGESTED, turn->a, taken < 0 ? 0 : taken, 0, nullptr, 0);
   } else {
     shutdown(tcp->feed, SHUT_WR);
     if (turn->kind == RESET) syscall(SYS_close, tcp->feed), tcp->feed = -1;
@@ -273,7 +273,7 @@ int pthread_create(pthread_t *id, const pthread_attr_t *attributes, void *(*main
   sigset_t before;
   block_signals(&before);
   int error = REAL(pthread_create)(id, attributes, thread_main, thread);
-  sigprocmask(SIG_SETMASK, &before, NULL);
+  sigprocmask(SIG_SETMASK, &before, nullptr);
   if (error) thread_count--;
   return error;
 }
@@ -295,7 +295,7 @@ int pthread_cond_timedwait(pthread_cond_t *condition, pthread_mutex_t *mutex, co
 
 int pthread_cond_broadcast(pthread_cond_t *condition) {
   for (int index = 0; index < thread_count; index++) {
-    if (threads[index].awaited == condition) threads[index].awaited = NULL;
+    if (threads[index].awaited == condition) threads[index].awaited = nullptr;
   }
   return 0;
 }
@@ -309,7 +309,7 @@ static int ended_count;
 
 /* Kills a process whose turn takes too long in real time. 0 disarms it. */
 static void arm_watchdog(int ms) {
-  timer_settime(watchdog, 0, &(struct itimerspec){.it_value = {ms / 1000, ms % 1000 * 1000000L}}, NULL);
+  timer_settime(watchdog, 0, &(struct itimerspec){.it_value = {ms / 1000, ms % 1000 * 1000000L}}, nullptr);
 }
 
 /* The first process collects the others, because in a container nobody else may. */
@@ -317,7 +317,7 @@ static void quit(void) {
   for (pid_t pid = FIRST_PID + 1; pid < shared->next_pid; pid++) {
     if (shared->real_pids[pid]) syscall(SYS_kill, shared->real_pids[pid], SIGKILL);
   }
-  while (syscall(SYS_wait4, -1, NULL, 0, NULL) > 0) continue;
+  while (syscall(SYS_wait4, -1, nullptr, 0, nullptr) > 0) continue;
   die();
 }
 
@@ -354,14 +354,14 @@ static int park(int64_t until_us) {
   prctl(PR_SET_PDEATHSIG, SIGKILL);
   arm_watchdog(0);
   shared->is_sending_log[own_pid] = is_sending_log();
-  report(PARKED, until_us < alarm_us ? until_us : alarm_us, activity, 0, NULL, 0);
+  report(PARKED, until_us < alarm_us ? until_us : alarm_us, activity, 0, nullptr, 0);
   int is_interrupted = await_turn();
   if (monotonic_us >= alarm_us) {
     alarm_us = NEVER;
     is_interrupted = 1;
     kill(own_pid, SIGALRM);
   }
-  sigprocmask(SIG_SETMASK, &before, NULL);
+  sigprocmask(SIG_SETMASK, &before, nullptr);
   return is_interrupted;
 }
 
@@ -380,11 +380,11 @@ static void become_process(void) {
 __attribute__((constructor)) static void start(void) {
   /* Tells `library.ts` that this program does load the library. */
   if (getenv("SKERRY_SELF_TEST")) syscall(SYS_exit_group, 42);
-  shared = mmap(NULL, sizeof *shared, PROT_READ | PROT_WRITE, MAP_SHARED | MAP_ANONYMOUS, -1, 0);
+  shared = mmap(nullptr, sizeof *shared, PROT_READ | PROT_WRITE, MAP_SHARED | MAP_ANONYMOUS, -1, 0);
   shared->next_pid = FIRST_PID + 1;
   shared->real_pids[own_pid] = syscall(SYS_getpid);
   if (!getenv("SKERRY_SEED")) return;
-  shared->random = seed = strtoull(getenv("SKERRY_SEED"), NULL, 10);
+  shared->random = seed = strtoull(getenv("SKERRY_SEED"), nullptr, 10);
   turn_ms_max = atoi(getenv("SKERRY_TURN_MS_MAX"));
   are_notes_wanted = atoi(getenv("SKERRY_NOTES"));
   stat(".", &first_directory);
@@ -426,9 +426,9 @@ pid_t fork(void) {
   } else {
     close(child_turns), close(child_reports);
     shared->real_pids[pid] = real_pid;
-    report(FORKED, pid, 0, 0, NULL, 0);
+    report(FORKED, pid, 0, 0, nullptr, 0);
   }
-  sigprocmask(SIG_SETMASK, &before, NULL);
+  sigprocmask(SIG_SETMASK, &before, nullptr);
   return real_pid ? pid : 0;
 }
 
@@ -436,7 +436,7 @@ pid_t fork(void) {
 int kill(pid_t target, int signal) {
   pid_t pid = abs(target);
   if (pid >= PIDS_MAX || !shared->real_pids[pid]) return FAIL(ESRCH);
-  if (pid != own_pid && signal) report(SIGNALLED, pid, 0, 0, NULL, 0);
+  if (pid != own_pid && signal) report(SIGNALLED, pid, 0, 0, nullptr, 0);
   int result = syscall(SYS_kill, shared->real_pids[pid], signal);
   if (pid != own_pid && signal == SIGURG && shared->is_sending_log[pid]) woke_log_sender();
   return result;
@@ -449,7 +449,7 @@ pid_t waitpid(pid_t wanted, int *status, int options) {
       pid_t pid = ended[index];
       if (wanted > 0 && pid != wanted) continue;
       ended[index] = ended[--ended_count];
-      syscall(SYS_wait4, shared->real_pids[pid], status, 0, NULL);
+      syscall(SYS_wait4, shared->real_pids[pid], status, 0, nullptr);
       shared->real_pids[pid] = 0;
       return pid;
     }
@@ -471,7 +471,7 @@ int system(const char *command) {
 static size_t segment_size;
 int shmget(key_t key, size_t size, int flags) { return flags & IPC_CREAT ? (segment_size = size, 1) : FAIL(ENOENT); }
 void *shmat(int id, const void *address, int flags) {
-  return mmap(NULL, segment_size, PROT_READ | PROT_WRITE, MAP_SHARED | MAP_ANONYMOUS, -1, 0);
+  return mmap(nullptr, segment_size, PROT_READ | PROT_WRITE, MAP_SHARED | MAP_ANONYMOUS, -1, 0);
 }
 int shmdt(const void *address) { return munmap((void *)address, segment_size); }
 int shmctl(int id, int command, struct shmid_ds *state) { return command == IPC_RMID ? 0 : FAIL(EINVAL); }
@@ -511,7 +511,7 @@ int poll(struct pollfd *fds, nfds_t size, int ms) { WAIT_FOR(REAL(poll)(fds, siz
 int select(int size, fd_set *readable, fd_set *writable, fd_set *failed, struct timeval *span) {
   fd_set wanted;
   if (readable) wanted = *readable;
-  WAIT_FOR(readable ? (*readable = wanted, REAL(select)(size, readable, NULL, NULL, &(struct timeval){0})) : 0, span ? after(span) : NEVER)
+  WAIT_FOR(readable ? (*readable = wanted, REAL(select)(size, readable, nullptr, nullptr, &(struct timeval){0})) : 0, span ? after(span) : NEVER)
 }
 
 int usleep(useconds_t us) { WAIT_FOR(0, monotonic_us + us) }
@@ -526,14 +526,14 @@ int sem_wait(sem_t *semaphore) {
   if (!shared) return REAL(sem_wait)(semaphore);
   shared->awaited[own_pid] = semaphore;
   for (activity = CONTENDING; sem_trywait(semaphore) < 0;) park(NEVER);
-  shared->awaited[own_pid] = NULL;
+  shared->awaited[own_pid] = nullptr;
   activity = IDLE;
   return 0;
 }
 
 int sem_post(sem_t *semaphore) {
   for (pid_t pid = FIRST_PID; shared && pid < shared->next_pid; pid++) {
-    if (shared->awaited[pid] == semaphore) report(SIGNALLED, pid, 0, 0, NULL, 0);
+    if (shared->awaited[pid] == semaphore) report(SIGNALLED, pid, 0, 0, nullptr, 0);
   }
   return REAL(sem_post)(semaphore);
 }
@@ -629,7 +629,7 @@ static int is_hidden(const char *path, int is_writing, const void *caller) {
 static int is_random(const char *path) { return !strcmp(path, "/dev/urandom") || !strcmp(path, "/dev/random"); }
 
 static long noting_full_disk(long result) {
-  if (result < 0 && (errno == ENOSPC || errno == EDQUOT)) report(DISK_FULL, 0, 0, 0, NULL, 0);
+  if (result < 0 && (errno == ENOSPC || errno == EDQUOT)) report(DISK_FULL, 0, 0, 0, nullptr, 0);
   return result;
 }
 
@@ -653,7 +653,7 @@ ALIAS(open64, open);
 
 FILE *fopen(const char *path, const char *mode) {
   if (is_random(path)) return fdopen(open_random(), "r");
-  if (is_hidden(path, strpbrk(mode, "wa+") != NULL, __builtin_return_address(0))) return errno = ENOENT, NULL;
+  if (is_hidden(path, strpbrk(mode, "wa+") != nullptr, __builtin_return_address(0))) return errno = ENOENT, nullptr;
   return REAL(fopen)(path, mode);
 }
 ALIAS(fopen64, fopen);
@@ -698,9 +698,9 @@ int fsync(int fd) {
   if (fstat(fd, &file) < 0) return -1;
   if (!S_ISREG(file.st_mode)) return 0;
   take_time(SYNCING);
-  report(SYNCED, file.st_ino, 0, 0, NULL, 0);
+  report(SYNCED, file.st_ino, 0, 0, nullptr, 0);
   return 0;
 }
 ALIAS(fdatasync, fsync);
-int syncfs(int fd) { return report(SYNCED, 0, 0, 0, NULL, 0), 0; }
+int syncfs(int fd) { return report(SYNCED, 0, 0, 0, nullptr, 0), 0; }
 int sync_file_range(int fd, off64_t offset, off64_t size, unsigned flags) { return 0; }

@@ -14,7 +14,7 @@ enum note { KEY_EXPIRED, KEY_EVICTED, SCRIPT_BEGINS, SCRIPT_WRITES };
 /* Parks for as long as the controller decides that the activity takes. */
 void take_time(enum activity activity);
 /* Tells the controller, which ends the run. */
-__attribute__((noreturn)) void refuse(enum refusal refusal, const char *what);
+[[noreturn]] void refuse(enum refusal refusal, const char *what);
 /* Whether the run is recorded. This must change nothing that the server does. */
 extern int are_notes_wanted;
 /* Tells the controller. Each word follows its size, which has 32 bits. */

@@ -5,7 +5,6 @@
  * It is loaded and subscribed in every run, and never allocates the server's memory. So a server behaves the same whether or not anybody
  * wants its notes. A connection with MONITOR or keyspace notifications would show in INFO, CLIENT LIST and the replies to PUBLISH.
  */
-#include <stdbool.h>
 #include <string.h>
 #include <strings.h>
 
@@ -43,20 +42,20 @@ static void send_note(enum note kind, struct words *words) {
 
 static bool is_among(const char *name, const char *const *names) {
   while (*names && strcasecmp(name, *names)) names++;
-  return *names != NULL;
+  return *names != nullptr;
 }
 
-static const char *const running_scripts[] = {"eval", "evalsha", "fcall", "exec", NULL};
+static const char *const running_scripts[] = {"eval", "evalsha", "fcall", "exec", nullptr};
 /* These have an effect without an event for a key. */
-static const char *const unannounced[] = {"publish", "spublish", "flushdb", "flushall", NULL};
+static const char *const unannounced[] = {"publish", "spublish", "flushdb", "flushall", nullptr};
 
 /* The command that a script is running, until it turns out to change something. */
 static struct words command;
 
 static void before_command(void *filter) {
   if (!are_notes_wanted) return;
-  const char *name = text_of(word_at(filter, 0), NULL);
-  bool is_in_script = context_flags(NULL) & IN_SCRIPT;
+  const char *name = text_of(word_at(filter, 0), nullptr);
+  bool is_in_script = context_flags(nullptr) & IN_SCRIPT;
   command.size = 0;
   if (!is_in_script && !is_among(name, running_scripts)) return;
   for (int at = 0; at < word_count(filter) && add_word(&command, word_at(filter, at), WORD_BYTES_MAX);) at++;
@@ -70,13 +69,13 @@ static int after_event(void *context, int class, const char *event, void *key) {
   if (class & (EXPIRED | EVICTED)) {
     add_word(&removed, key, sizeof removed.bytes / 2);
     send_note(class & EXPIRED ? KEY_EXPIRED : KEY_EVICTED, &removed);
-  } else if (context_flags(NULL) & IN_SCRIPT) send_note(SCRIPT_WRITES, &command);
+  } else if (context_flags(nullptr) & IN_SCRIPT) send_note(SCRIPT_WRITES, &command);
   return 0;
 }
 
 /* The first field of a context is the function that finds all others. */
 static void *find(void *context, const char *name) {
-  void *function = NULL;
+  void *function = nullptr;
   (*(int (**)(const char *, void **))context)(name, &function);
   return function;
 }
@@ -85,7 +84,7 @@ int RedisModule_OnLoad(void *context, void **arguments, int count) {
   void (*describe)(void *, const char *, int, int) = find(context, "RedisModule_SetModuleAttribs");
   void (*set_options)(void *, int) = find(context, "RedisModule_SetModuleOptions");
   void *(*filter_commands)(void *, void (*)(void *), int) = find(context, "RedisModule_RegisterCommandFilter");
-  int (*subscribe)(void *, int, __typeof__(&after_event)) = find(context, "RedisModule_SubscribeToKeyspaceEvents");
+  int (*subscribe)(void *, int, typeof(&after_event)) = find(context, "RedisModule_SubscribeToKeyspaceEvents");
   context_flags = find(context, "RedisModule_GetContextFlags");
   word_count = find(context, "RedisModule_CommandFilterArgsCount");
   word_at = find(context, "RedisModule_CommandFilterArgGet");

@@ -21,12 +21,10 @@ export interface GoBinary {
   readonly file: string;
   /** The SHA-256 of that file, in hexadecimal. It does not depend on where the sources or Go are. */
   readonly hash: string;
-  /** Such as `go1.26.3`. */
+  /** Such as `go1.27.5`. */
   readonly version: string;
   /** The text of that version's `wasm_exec.js`, which the module needs in order to run. */
   readonly glue: string;
-  /** Whether it runs the same in a memory that has already grown. Before Go 1.24, the heap begins wherever the memory ends. */
-  readonly canReuseMemory: boolean;
   /** The real folder of each package outside the standard library and the module cache, by its import path. */
   readonly folders: Readonly<Record<string, string>>;
   /** The import paths of the packages of the standard library. */
@@ -155,7 +153,7 @@ async function build(
     if (isOk) {
       const bytes = readFileSync(output);
       writeAtomically(file, (path) => writeFileSync(path, bytes));
-      const glue = readFileSync(join(GOROOT, go.minor < 24 ? 'misc' : 'lib', 'wasm', 'wasm_exec.js'), 'utf8');
+      const glue = readFileSync(join(GOROOT, 'lib', 'wasm', 'wasm_exec.js'), 'utf8');
       return { file, hash: sha256(bytes), version, glue, ...described };
     }
     const errors = errorsByPackage(stderr);
@@ -206,7 +204,6 @@ function describe(
     ]),
   ];
   return {
-    canReuseMemory: go.minor >= 24,
     folders: Object.fromEntries(local.map(({ ImportPath, Dir }) => [ImportPath, Dir!])),
     standard: packages.flatMap(({ Standard, ImportPath }) => (Standard ? ImportPath : [])),
     withoutAssembly: [

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { nativeBuildAdvice } from '../../commands/go.ts';
 import { CommandError } from '../../commands/shell.ts';
 import { linuxSuffix } from './shims.ts';
-import { type GoPackage, newestMinor } from './toolchain.ts';
+import { type GoPackage, requiredMinor } from './toolchain.ts';
 
 const errorsShownMax = 5;
 
@@ -67,7 +67,7 @@ const nameOf = (path: string): string => (path === 'command-line-arguments' ? 'm
 export const unknownVersion = (version: string, detail: string): CommandError =>
   new CommandError(
     `skerry cannot adapt the standard library of ${version}: ${detail}`,
-    `use a version up to Go 1.${newestMinor}, for example with GOTOOLCHAIN=go1.${newestMinor}.0`,
+    `use Go 1.${requiredMinor}, for example with GOTOOLCHAIN=go1.${requiredMinor}.0`,
   );
 
 export interface BuildFailure {

@@ -90,13 +90,12 @@ export class Shims {
   }
 
   /**
-   * The folder in which the files of a package can be changed. A recent Go refuses overlays in its module cache, so a module from there is
-   * replaced by a folder that only exists in the overlay. Its path is relative, because it ends up in the binary. An old Go could not do
-   * that, because it reads embedded files and `go.work` from the disk.
+   * The folder in which the files of a package can be changed. Go refuses overlays in its module cache, so a module from there is
+   * replaced by a folder that only exists in the overlay. Its path is relative, because it ends up in the binary.
    */
   async #folderOf({ Dir, Module }: GoPackage): Promise<string> {
     const [go, overlay] = [this.#go, this.#overlay];
-    if (go.overlaysModuleCache || !go.isInModuleCache(Dir!)) return Dir!;
+    if (!go.isInModuleCache(Dir!)) return Dir!;
     if (Module?.Dir === undefined || go.manifest === undefined) return Dir!;
     if (!this.#moved.has(Module.Path)) {
       const folder = join(dirname(go.manifest), movedFolder, Module.Path);

@@ -94,7 +94,7 @@ const edits: readonly Edit[] = [
   ],
   ['os/pipe_wasm.go', /syscall\.ENOSYS/, 'syscall.Missing("os.Pipe")'],
   ['os/exec/lp_wasm.go', /^import \(/m, '$& "syscall"'],
-  beginning('os/exec/lp_wasm.go', '[lL]ookPath', 'syscall.Missing("os/exec")'),
+  beginning('os/exec/lp_wasm.go', 'lookPath', 'syscall.Missing("os/exec")'),
 ];
 
 /**

@@ -6,9 +6,8 @@ import { createInterface } from 'node:readline';
 import { relativePath } from '../../../platform/paths.ts';
 import { CommandError } from '../../commands/shell.ts';
 
-/** The versions on which skerry is tested. A newer one may well work. */
-export const newestMinor = 27;
-const oldestMinor = 22;
+/** The version on which skerry is tested. A newer one may well work. */
+export const requiredMinor = 27;
 
 /** What `go list` says about a package. See `go help list`. */
 export interface GoPackage {
@@ -57,7 +56,7 @@ export function findGo(): string {
   if (file !== undefined) return file;
   throw new CommandError(
     'this is a Go program, and there is no go in PATH',
-    `install Go 1.${oldestMinor} or later, from https://go.dev/dl`,
+    `install Go 1.${requiredMinor} or later, from https://go.dev/dl`,
   );
 }
 
@@ -86,13 +85,11 @@ export class Toolchain {
     const go = new Toolchain(findGo(), folder);
     go.settings = JSON.parse(await go.output(['env', '-json', ...settingNames]));
     const { GOROOT, GOVERSION } = go.settings;
-    if (go.minor < oldestMinor)
+    if (go.minor < requiredMinor)
       throw new CommandError(
-        `skerry needs Go 1.${oldestMinor} or later, and this is ${GOVERSION}`,
+        `skerry needs Go 1.${requiredMinor} or later, and this is ${GOVERSION}`,
         'install a newer one, from https://go.dev/dl',
       );
-    // Go's index of the module cache knows nothing of overlays.
-    if (go.overlaysModuleCache) go.#env = { ...go.#env, GODEBUG: 'goindex=0' };
     if (go.isInModuleCache(GOROOT)) {
       // A toolchain that Go has downloaded is in its module cache, where it refuses overlays. So it gets another name.
       const root = join(scratch, 'go');
@@ -106,11 +103,6 @@ export class Toolchain {
 
   get minor(): number {
     return Number(/go1\.(\d+)/.exec(this.settings.GOVERSION)?.[1] ?? 0);
-  }
-
-  /** Whether an overlay may change the files of the module cache. */
-  get overlaysModuleCache(): boolean {
-    return this.minor < 25;
   }
 
   /** The `go.work` or else the `go.mod` that decides which modules are used. Undefined outside a module. */

@@ -14,9 +14,6 @@ func setKeepAliveIdle(fd *netFD, idle time.Duration) error {
 	return fd.control("setKeepAlive", true, idle.Milliseconds())
 }
 
-// The name of setKeepAliveIdle until Go 1.22.
-func setKeepAlivePeriod(fd *netFD, idle time.Duration) error { return setKeepAliveIdle(fd, idle) }
-
 func setKeepAliveInterval(*netFD, time.Duration) error { return nil }
 func setKeepAliveCount(*netFD, int) error              { return nil }
 func setReadBuffer(*netFD, int) error                  { return nil }

@@ -1,7 +1,7 @@
 /** Compiles the managed process and its vDSO, once for each user. */
-import { spawnSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
+import { compileC, compilerHint, standardFlag } from '../../../platform/c-compiler.ts';
 import { packageRoot } from '../../../platform/installation.ts';
 import { cachedFile, digest } from '../../../platform/user-cache.ts';
 import { CommandError } from '../../commands/shell.ts';
@@ -10,7 +10,9 @@ const pathOf = (name: string) => fileURLToPath(new URL(`sim/programs/linux/manag
 
 /** Vector registers stay untouched, because programs inherit them. */
 const flags =
-  '-O2 -s -nostdlib -ffreestanding -fno-stack-protector -fno-strict-aliasing -mgeneral-regs-only'.split(' ');
+  `${standardFlag} -O2 -s -nostdlib -ffreestanding -fno-stack-protector -fno-strict-aliasing -mgeneral-regs-only`.split(
+    ' ',
+  );
 
 /** The real paths of the two binaries. */
 export interface ManagedProcessFiles {
@@ -39,14 +41,10 @@ export function buildManagedProcess(): ManagedProcessFiles {
 }
 
 function compile(args: readonly string[]): void {
-  const compiler = process.env.CC || 'cc';
-  const { error, status, stderr } = spawnSync(compiler, args, { encoding: 'utf8' });
-  if (status === 0) return;
-  const problem = error
-    ? 'was not found'
-    : `failed: ${stderr.split('\n').find((line) => line.includes('error')) ?? stderr.trim()}`;
+  const problem = compileC(args);
+  if (problem === undefined) return;
   throw new CommandError(
-    `running executables takes a one-time build step with a C compiler, but ${compiler} ${problem}`,
-    'install a compiler and the headers of the C library: apt-get install gcc libc6-dev',
+    `running executables takes a one-time build step with a C compiler, but ${problem}`,
+    compilerHint,
   );
 }
