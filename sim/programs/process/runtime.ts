@@ -1,12 +1,13 @@
 /** The core of a simulated thread: its event loop, its copies of Node's modules, `process` and `console`. */
 import type { ProcessHost } from '../../engine/world/programs/process-host.ts';
+import { running } from '../../sandbox/guards/running.ts';
 import type { Untyped } from '../../sandbox/modules/node-internals.ts';
 import { cryptoPart } from './crypto/crypto.ts';
 import { fractionOf, lineCalling, sourcesOf } from './crypto/randomness.ts';
 import { adaptIntrinsics } from './intrinsics/intrinsics.ts';
 import { addAsyncHooks } from './loop/async-hooks.ts';
 import { EventLoop } from './loop/event-loop.ts';
-import { type LibraryScope, NodeLibrary } from './node-library.ts';
+import { defineLazy, type LibraryScope, NodeLibrary } from './node-library.ts';
 import { completeModule, refuseMissing } from './realm/builtins.ts';
 import type { Global } from './realm/intrinsics.ts';
 import { globalsOf } from './system/global-variables.ts';
@@ -21,6 +22,7 @@ import { type ProcessOptions, Supervision } from './system/supervision.ts';
 import type { Outputs, Thread } from './system/thread.ts';
 import { zlibPart } from './system/zlib.ts';
 import { adaptAtomics } from './threads/atomics.ts';
+import { type LockClient, locksPart } from './threads/locks.ts';
 import { createWorkerThreads, Threads, type WorkerStart } from './threads/workers.ts';
 
 /** What a runtime needs from the rest of its process. */
@@ -64,9 +66,19 @@ export function createRuntime(host: ProcessHost, options: ProcessOptions, contex
 
   const stdin = addStdio(thread, library, worker?.hasInput ?? true);
   addAsyncHooks(library, loop);
+  const lockClient: LockClient = {
+    table: threads.locks,
+    id: () => `node-${process.pid}-${worker?.id ?? 0}`,
+    bind(task) {
+      const bound = loop.tasks.bind(task);
+      return () => (running() === loop.owner ? bound() : loop.poll(bound));
+    },
+  };
+  if (worker !== undefined) cleanUps.push(() => threads.locks.leave(lockClient));
   library
     .add(osPart(host, process, () => loop.clock.elapsed()))
     .add(zlibPart(loop))
+    .add(locksPart(() => lockClient))
     .add(performancePart(loop, host.clock.now() - host.clock.elapsed()))
     .add(
       cryptoPart(
@@ -81,8 +93,11 @@ export function createRuntime(host: ProcessHost, options: ProcessOptions, contex
       modules: {
         process: () => process,
         // Node's own modules need all of its members, too.
-        worker_threads: () =>
-          completeModule('worker_threads', createWorkerThreads({ ...thread, threads, spawn }, worker)),
+        worker_threads() {
+          const simulated = createWorkerThreads({ ...thread, threads, spawn }, worker);
+          defineLazy(simulated, 'locks', () => library.require('internal/locks').locks);
+          return completeModule('worker_threads', simulated);
+        },
       },
     });
   const signal = (number: number, pid: number) => supervision?.signal(number, pid) ?? false;

@@ -2,6 +2,7 @@
  * What a simulated program must not use, and what it uses instead. `guards.ts` enforces these tables, except that a machine
  * which runs a protocol gets the functions in `machine-globals.ts` during its turns.
  */
+import { propertiesOf } from '../../check/plain.ts';
 import { isMachineTimer } from './machine-globals.ts';
 
 export interface Forbidden {
@@ -9,6 +10,10 @@ export interface Forbidden {
   readonly instead: string;
   /** Only these calls are forbidden; all calls if omitted. */
   readonly when?: (args: readonly unknown[], isNew: boolean) => boolean;
+  /** What users call it, if that is not its path. */
+  readonly name?: string;
+  /** Whether the function that it returns is forbidden too, since that may have been made before the run. */
+  readonly forbidsResult?: true;
 }
 
 /** The advice for a function that a machine would have got. */
@@ -26,6 +31,12 @@ const pool =
 const machine =
   'it differs from machine to machine and moment to moment; pass it in as an option of the protocol';
 const process = 'many programs share this process; to end yours, return or throw an error';
+const inspection =
+  'it shows or changes the real process, in which all machines run; use it outside the simulation';
+const native = 'it reaches the real computer; use host.disk, host.send or host.call';
+const sharedLocks = 'all machines would share the lock; queue the work with promises';
+const keys = 'it uses real randomness; make the keys before the run';
+const withCallback: Forbidden = { instead: pool, when: (args) => typeof args.at(-1) === 'function' };
 const collected = 'garbage collection is not deterministic; use an ordinary reference';
 
 /** The forbidden globals, by their path from the global object. They are replaced while protocol code runs. */
@@ -40,6 +51,8 @@ export const globals: Readonly<Record<string, Forbidden>> = {
   'Temporal.Now.timeZoneId': { instead: machine },
   'performance.now': { instead: outsideTurn },
   'performance.timeOrigin': { instead: now },
+  PerformanceMark: { instead: now },
+  'performance.nodeTiming': { instead: now },
   'performance.mark': { instead: now },
   'performance.measure': { instead: now },
   'performance.timerify': { instead: now },
@@ -57,6 +70,9 @@ export const globals: Readonly<Record<string, Forbidden>> = {
   'AbortSignal.timeout': { instead: outsideTurn },
   'Atomics.wait': { instead: timer },
   'Atomics.waitAsync': { instead: timer },
+  File: { instead: outsideTurn, when: ([, , options]) => propertiesOf(options).lastModified === undefined },
+  'URL.createObjectURL': { instead: 'its result is random; pass the Blob itself' },
+  'navigator.hardwareConcurrency': { instead: machine },
   'Math.random': { instead: outsideTurn },
   'crypto.randomUUID': { instead: outsideTurn },
   'crypto.getRandomValues': { instead: outsideTurn },
@@ -70,6 +86,10 @@ export const globals: Readonly<Record<string, Forbidden>> = {
   BroadcastChannel: { instead: channel },
   'WebAssembly.compile': { instead: pool },
   'WebAssembly.instantiate': { instead: pool },
+  'WebAssembly.compileStreaming': { instead: pool },
+  'WebAssembly.instantiateStreaming': { instead: pool },
+  CompressionStream: { instead: pool },
+  DecompressionStream: { instead: pool },
   WeakRef: { instead: collected },
   FinalizationRegistry: { instead: collected },
 };
@@ -77,7 +97,19 @@ export const globals: Readonly<Record<string, Forbidden>> = {
 export interface ForbiddenModule extends Forbidden {
   /** Only these functions; all functions if omitted. */
   readonly only?: readonly string[];
+  /** Whether the module is left alone until other code has loaded it, because that takes time or prints a warning. */
+  readonly isOnDemand?: true;
 }
+
+const compressors = [
+  ...['Deflate', 'Inflate', 'Gzip', 'Gunzip', 'DeflateRaw', 'InflateRaw', 'Unzip'],
+  ...['BrotliCompress', 'BrotliDecompress', 'ZstdCompress', 'ZstdDecompress'],
+];
+const debugging: ForbiddenModule = {
+  instead: inspection,
+  only: ['open', 'waitForDebugger'],
+  isOnDemand: true,
+};
 
 /** Built-in modules. Their functions stay wrapped as long as guards are held. */
 export const modules: Readonly<Record<string, ForbiddenModule>> = {
@@ -86,7 +118,17 @@ export const modules: Readonly<Record<string, ForbiddenModule>> = {
   net: {
     instead: network,
     // The other members of `net` only compute, and Node uses them itself.
-    only: ['connect', 'createConnection', 'createServer', 'Server', 'Socket', 'Stream'],
+    only: [
+      'connect',
+      'createConnection',
+      'createServer',
+      'Server',
+      'Socket',
+      'Stream',
+      'BoundSocket',
+      '_TransferredBoundSocket',
+      '_createServerHandle',
+    ],
   },
   tls: { instead: network },
   dgram: { instead: network },
@@ -104,38 +146,96 @@ export const modules: Readonly<Record<string, ForbiddenModule>> = {
   cluster: { instead: 'a simulated program cannot start processes; move the work to another machine' },
   worker_threads: {
     instead: 'a simulated program cannot start threads; move the work to another machine',
-    only: ['Worker', 'MessageChannel', 'BroadcastChannel'],
+    only: ['Worker', 'MessageChannel', 'BroadcastChannel', 'postMessageToThread'],
   },
   crypto: {
     instead: random,
     only: [
       ...['randomBytes', 'pseudoRandomBytes', 'prng', 'rng', 'randomFill', 'randomFillSync', 'randomInt'],
-      ...['randomUUID', 'getRandomValues', 'generateKey', 'generateKeySync', 'generateKeyPair'],
+      ...['randomUUID', 'generateKey', 'generateKeySync', 'generateKeyPair'],
       ...['generateKeyPairSync', 'generatePrime', 'generatePrimeSync', 'pbkdf2', 'scrypt', 'hkdf'],
       ...['randomUUIDv7', 'argon2', 'encapsulate'],
     ],
   },
   zlib: {
     instead: pool,
+    only: compressors.flatMap((name) => [name, `create${name}`, name[0]!.toLowerCase() + name.slice(1)]),
+  },
+  'stream/web': { instead: pool, only: ['CompressionStream', 'DecompressionStream'] },
+  util: { instead: timer, only: ['debounce', 'throttle'], forbidsResult: true },
+  perf_hooks: {
+    instead: now,
     only: [
-      ...['deflate', 'inflate', 'gzip', 'gunzip', 'deflateRaw', 'inflateRaw', 'unzip'],
-      ...['brotliCompress', 'brotliDecompress', 'zstdCompress', 'zstdDecompress'],
+      'eventLoopUtilization',
+      'monitorEventLoopDelay',
+      'timerify',
+      'createSlidingWindowHistogram',
+      'PerformanceMark',
     ],
+  },
+  v8: {
+    instead: inspection,
+    only: [
+      ...['getHeapStatistics', 'getHeapSpaceStatistics', 'getHeapCodeStatistics', 'getCppHeapStatistics'],
+      ...['getHeapSnapshot', 'writeHeapSnapshot', 'setHeapSnapshotNearHeapLimit', 'queryObjects'],
+      ...['GCProfiler', 'startCpuProfile', 'startHeapProfile', 'setHeapProfileNearHeapLimit'],
+      ...['setFlagsFromString', 'takeCoverage', 'stopCoverage', 'isStringOneByteRepresentation'],
+    ],
+    isOnDemand: true,
+  },
+  vm: { instead: inspection, only: ['measureMemory'] },
+  inspector: debugging,
+  'inspector/promises': debugging,
+  trace_events: { instead: inspection, isOnDemand: true },
+  repl: { instead: native, only: ['start', 'REPLServer'], isOnDemand: true },
+  ffi: { instead: native, isOnDemand: true },
+  wasi: { instead: native, isOnDemand: true },
+  // Node never updates the named imports of this module, so it has to be wrapped before they are made.
+  sqlite: {
+    instead: "use host.disk, or the database ':memory:'",
+    only: ['Database', 'DatabaseSync', 'backup'],
+    when: ([location]) => location !== ':memory:',
   },
   os: { instead: machine },
   process: {
     instead: machine,
-    only: ['uptime', 'cpuUsage', 'memoryUsage', 'resourceUsage', 'availableMemory', 'constrainedMemory'],
+    only: [
+      ...['uptime', 'cpuUsage', 'threadCpuUsage', 'memoryUsage', 'resourceUsage', 'availableMemory'],
+      ...['constrainedMemory', 'getActiveResourcesInfo'],
+    ],
   },
 };
 
-/** Functions of `process` with a specific replacement. */
-export const processFunctions: Readonly<Record<string, Forbidden>> = {
-  hrtime: { instead: now },
-  exit: { instead: process },
-  abort: { instead: process },
-  kill: { instead: process },
-  chdir: { instead: process },
+const each = (owner: string, paths: string, forbidden: Forbidden): Record<string, Forbidden> =>
+  Object.fromEntries(paths.split(' ').map((path) => [`${owner}.${path}`, forbidden]));
+
+/** Further functions of built-in modules, by their path from the module. They stay wrapped as long as guards are held. */
+export const members: Readonly<Record<string, Forbidden>> = {
+  ...each('process', 'hrtime.bigint hrtime', { instead: now }),
+  'process.memoryUsage.rss': { instead: machine },
+  ...each('process', 'exit reallyExit abort kill execve chdir', { instead: process }),
+  ...each('process', 'setuid seteuid setgid setegid setgroups initgroups openStdin', { instead: inspection }),
+  ...each('process.report', 'getReport writeReport', { instead: inspection }),
+  ...each('process.finalization', 'register registerBeforeExit', { instead: collected }),
+  'process.loadEnvFile': { instead: disk },
+  ...each('crypto', 'sign verify checkPrime decapsulate diffieHellman', withCallback),
+  ...each('crypto', 'ECDH DiffieHellman DiffieHellmanGroup publicEncrypt', { instead: keys }),
+  ...each('crypto', 'createECDH createDiffieHellman createDiffieHellmanGroup getDiffieHellman', {
+    instead: keys,
+  }),
+  ...each('crypto', 'setEngine setFips secureHeapUsed', { instead: inspection }),
+  ...each('net', 'Socket.prototype.connect Server.prototype.listen', { instead: network }),
+  ...each('zlib', 'ZipFile.open ZipFile.openSync zipFiles', { instead: disk }),
+  ...each('zlib', 'ZipEntry.create ZipEntry.createSync ZipEntry.createStream ZipEntry.createSymlink', {
+    instead: now,
+  }),
+  ...each('zlib', 'ZipBuffer createZipArchive', { instead: pool }),
+  'timers/promises.scheduler.wait': { instead: outsideTurn, name: 'scheduler.wait' },
+  'timers/promises.scheduler.yield': { instead: outsideTurn, name: 'scheduler.yield' },
+  'perf_hooks.performance.eventLoopUtilization': { instead: now, name: 'performance.eventLoopUtilization' },
+  'perf_hooks.PerformanceObserver.prototype.observe': { instead: now, name: 'PerformanceObserver.observe' },
+  'worker_threads.locks.request': { instead: sharedLocks, name: 'navigator.locks.request' },
+  'worker_threads.locks.query': { instead: sharedLocks, name: 'navigator.locks.query' },
 };
 
 /** The functions that are allowed although they use real time or files internally, because that is harmless. */

@@ -9,8 +9,9 @@
  */
 
 import { createRequire, syncBuiltinESMExports } from 'node:module';
-import { allowed, type Forbidden, globals, modules, outsideTurn, processFunctions } from './forbidden.ts';
+import { allowed, type Forbidden, globals, members, modules, outsideTurn } from './forbidden.ts';
 import { type GlobalsSource, machineGlobals } from './machine-globals.ts';
+import { mainProcess } from './main-realm.ts';
 import {
   framesOf,
   isOwnFrame,
@@ -53,7 +54,8 @@ let swaps: readonly Swap[] | undefined;
 /** Counts open quanta and modules that are being loaded. */
 let swappers = 0;
 let restoreGlobals = () => {};
-let restoreModules = () => {};
+/** The built-in modules whose functions are wrapped, each with a function that restores them. */
+const wrappedModules = new Map<string, () => void>();
 
 /**
  * Wraps the functions of Node's modules, including named imports such as `import { readFileSync } from 'node:fs'`, and
@@ -70,7 +72,7 @@ export function holdGuards(
   // Streams that are created while `fs` is wrapped would keep the wrappers.
   void process.stdout;
   void process.stderr;
-  if (holders === 0) restoreModules = wrapModules();
+  wrapModules();
   // Node loads the classes of `fetch` when they are first used, which must not happen during a run.
   void globalThis.Response;
   holders += 1;
@@ -151,7 +153,7 @@ export function installWrappers(): () => void {
     });
     const restore = [
       swapAll([...swaps, ...further]),
-      swapAll(constructorSwaps([...swaps, ...further, ...modulePlaces()])),
+      swapAll(constructorSwaps([...swaps, ...further, ...[...wrappedModules.keys()].flatMap(modulePlaces)])),
     ];
     syncBuiltinESMExports();
     uninstall = () => {
@@ -246,7 +248,11 @@ export const originalOf = <F>(wrapper: F): F =>
   typeof wrapper === 'function' ? ((originals.get(wrapper) as F | undefined) ?? wrapper) : wrapper;
 
 /** A wrapper for a function or class: forbidden during a quantum, transparent otherwise. */
-function forbid<F extends AnyFunction>(original: F, what: string, { instead, when }: Forbidden): F {
+function forbid<F extends AnyFunction>(
+  original: F,
+  what: string,
+  { instead, when, forbidsResult }: Forbidden,
+): F {
   const wrapper = new Proxy(original, {
     apply(target, self, args) {
       const replacement = armed?.platform?.replacementFor(what);
@@ -260,7 +266,8 @@ function forbid<F extends AnyFunction>(original: F, what: string, { instead, whe
         const error = caught(what, instead);
         if (error !== undefined) throw error;
       }
-      return Reflect.apply(target, self, args);
+      const result = Reflect.apply(target, self, args);
+      return forbidsResult ? forbid(result as AnyFunction, `${what}()`, { instead }) : result;
     },
     construct(target, args, newTarget) {
       const replacement = armed?.platform?.replacementFor(`new ${what}`);
@@ -271,7 +278,11 @@ function forbid<F extends AnyFunction>(original: F, what: string, { instead, whe
         if (substitute !== undefined) return Reflect.apply(substitute, undefined, args) as object;
         const machine = machineFor(`new ${what}`);
         if (machine !== undefined)
-          return Reflect.construct(target, machineGlobals[`new ${what}`]!(machine) as unknown[], newTarget);
+          return Reflect.construct(
+            target,
+            machineGlobals[`new ${what}`]!(machine, ...(args as never[])) as unknown[],
+            newTarget,
+          );
         const error = caught(`new ${what}`, instead);
         if (error !== undefined) throw error;
       }
@@ -350,10 +361,10 @@ function forbiddenProperty(
   };
 }
 
-function placeOf(path: string): { owner: Owner; key: string } | undefined {
+function placeOf(path: string, root: unknown = globalThis): { owner: Owner; key: string } | undefined {
   const steps = path.split('.');
   const key = steps.pop()!;
-  let owner: unknown = globalThis;
+  let owner = root;
   for (const step of steps) owner = (owner as Owner | undefined)?.[step];
   return owner === undefined ? undefined : { owner: owner as Owner, key };
 }
@@ -395,45 +406,63 @@ function swap({ owner, key, guarded }: Swap): () => void {
   };
 }
 
-/** The forbidden functions of Node's modules. */
-function modulePlaces(): { owner: Owner; key: string; what: string; forbidden: Forbidden }[] {
-  const require = createRequire(import.meta.url);
-  return Object.entries(modules).flatMap(([name, forbidden]) => {
-    const owner = require(`node:${name}`) as Owner;
-    return (forbidden.only ?? Object.keys(owner))
-      .filter((key) => typeof Object.getOwnPropertyDescriptor(owner, key)?.value === 'function')
-      .map((key) => ({
-        owner,
-        key,
-        what: `${name.replace('/', '.')}.${key}`,
-        // A function that is also a global variable follows the same rule.
-        forbidden: (name === 'timers' && globals[key]) || forbidden,
-      }));
+interface ModulePlace {
+  readonly owner: Owner;
+  readonly key: string;
+  readonly what: string;
+  readonly forbidden: Forbidden;
+}
+
+/** The forbidden functions of one of Node's modules. */
+function modulePlaces(name: string): ModulePlace[] {
+  const module = createRequire(import.meta.url)(`node:${name}`) as Owner;
+  const rule = modules[name]!;
+  const keys =
+    rule.only ??
+    Object.keys(module).filter((key) => Object.getOwnPropertyDescriptor(module, key)!.get === undefined);
+  const rules = [
+    ...Object.entries(members).filter(([path]) => path.startsWith(`${name}.`)),
+    // A function that is also a global variable follows the same rule.
+    ...keys.map((key) => [`${name}.${key}`, (name === 'timers' && globals[key]) || rule] as const),
+  ];
+  return rules.flatMap(([path, forbidden]) => {
+    const place = placeOf(path.slice(name.length + 1), module);
+    const what = forbidden.name ?? path.replace('/', '.');
+    return typeof place?.owner[place.key] === 'function' ? { ...place, what, forbidden } : [];
   });
 }
 
-/** Wraps the functions of Node's modules, and returns a function that restores them. */
-function wrapModules(): () => void {
-  const undo: (() => void)[] = [];
-  const wrap = (owner: Owner, key: string, what: string, forbidden: Forbidden) => {
-    const before = Object.getOwnPropertyDescriptor(owner, key);
-    if (typeof before?.value !== 'function' || !before.writable) return;
-    const wrapped = forbid(before.value, what, forbidden);
-    owner[key] = wrapped;
-    undo.push(() => {
-      // If someone has wrapped the function in the meantime, our wrapper stays inside theirs and passes every call
-      // through.
-      if (owner[key] === wrapped) owner[key] = before.value;
+/** Wraps the functions of those of Node's modules that are not wrapped yet. */
+function wrapModules(): void {
+  const loaded: readonly string[] = Reflect.get(mainProcess, 'moduleLoadList');
+  const isDue = (name: string) => !modules[name]!.isOnDemand || loaded.includes(`NativeModule ${name}`);
+  const due = Object.keys(modules).filter((name) => !wrappedModules.has(name) && isDue(name));
+  if (due.length === 0) return;
+  for (const name of due) {
+    const undo = modulePlaces(name).map(wrap).reverse();
+    wrappedModules.set(name, () => {
+      for (const step of undo) step();
     });
-  };
-  for (const { owner, key, what, forbidden } of modulePlaces()) wrap(owner, key, what, forbidden);
-  wrap(process.hrtime as unknown as Owner, 'bigint', 'process.hrtime.bigint', processFunctions.hrtime!);
-  for (const [key, forbidden] of Object.entries(processFunctions)) {
-    wrap(process as unknown as Owner, key, `process.${key}`, forbidden);
   }
   syncBuiltinESMExports();
+}
+
+function restoreModules(): void {
+  for (const restore of [...wrappedModules.values()].reverse()) restore();
+  wrappedModules.clear();
+  syncBuiltinESMExports();
+}
+
+/** Returns a function that puts the original back. */
+function wrap({ owner, key, what, forbidden }: ModulePlace): () => void {
+  const before = Object.getOwnPropertyDescriptor(owner, key);
+  const value = forbid(owner[key] as AnyFunction, what, forbidden);
+  Reflect.defineProperty(owner, key, { value, writable: true, ...(!before && { configurable: true }) });
   return () => {
-    for (const step of undo.reverse()) step();
-    syncBuiltinESMExports();
+    // If someone has wrapped the function in the meantime, our wrapper stays inside theirs and passes every call
+    // through.
+    if (owner[key] !== value) return;
+    if (before === undefined) Reflect.deleteProperty(owner, key);
+    else Reflect.defineProperty(owner, key, before);
   };
 }

@@ -190,9 +190,16 @@ export const machineGlobals: Readonly<Record<string, MachineGlobal>> = {
   'timers.promises.setTimeout': (source, delay, value, options) =>
     wait(source, delayOf(delay), value, options),
   'timers.promises.setImmediate': (source, value, options) => wait(source, immediateMs, value, options),
+  'scheduler.wait': (source, delay, options) => wait(source, delayOf(delay), undefined, options),
+  'scheduler.yield': (source) => wait(source, immediateMs, undefined),
   'AbortSignal.timeout': abortAfter,
   Date: ({ clock }) => new Date(clock.now()).toString(),
   'new Date': ({ clock }) => [clock.now()],
+  'new File': ({ clock }, parts, name, options?: object) => [
+    parts,
+    name,
+    { ...options, lastModified: Math.floor(clock.now()) },
+  ],
   'Date.now': ({ clock }) => Math.floor(clock.now()),
   'performance.now': ({ clock }) => clock.elapsed(),
   'Math.random': (source) => ((source.word() >>> 5) * 2 ** 26 + (source.word() >>> 6)) / 2 ** 53,

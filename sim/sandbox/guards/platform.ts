@@ -27,19 +27,11 @@ export function platformPlaces(): [owner: object, key: string, what: string][] {
     const keys = Object.getOwnPropertyNames(owner).filter((key) => key !== 'constructor');
     return places(name, owner, keys);
   };
-  const [zlib, crypto] = [require('node:zlib'), require('node:crypto')];
-  const randomized = ['sign', 'verify', 'createSign', 'createECDH', 'publicEncrypt', 'checkPrime'];
+  const crypto = require('node:crypto');
   return [
-    ...places(
-      'zlib.',
-      zlib,
-      Object.keys(zlib).filter((key) => /^(create)?[A-Z]/.test(key) && !/^[A-Z0-9_]+$/.test(key)),
-    ),
-    ...places('crypto.', crypto, randomized),
+    ...places('crypto.', crypto, ['createSign']),
     ...methodsOf('crypto.subtle.', crypto.subtle),
-    ...methodsOf('scheduler.', require('node:timers/promises').scheduler),
     // The promise forms of `exec` and `execFile` do not go through their wrappers.
     ...places('child_process.', require('node:child_process').ChildProcess.prototype, ['spawn']),
-    ...places('', globalThis, ['CompressionStream', 'DecompressionStream']),
   ];
 }

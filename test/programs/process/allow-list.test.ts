@@ -1,9 +1,9 @@
-/** Walks through everything that this version of Node offers. CI runs it on every supported version. */
-import { execFileSync } from 'node:child_process';
+/** Walks through everything that this version of Node offers. */
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import {
   type AllowListEntry,
+  globalMembers,
   globals,
   handMade,
   languageGlobals,
@@ -14,36 +14,21 @@ import { isUnsupportedStub } from '../../../sim/programs/process/realm/builtins.
 import { ownNames } from '../../../sim/programs/process/realm/start-up.ts';
 import { originalOf } from '../../../sim/sandbox/guards/guards.ts';
 import { nodeInternals } from '../../../sim/sandbox/modules/node-internals.ts';
-import { printedBy, projectOf } from './projects.ts';
-
-/** In another process, because loading some modules changes others. Numbers, strings, symbols and `constants` are left out. */
-const survey = `const { builtinModules, isBuiltin } = require('module');
-  const own = new Set(require('vm').runInNewContext('Object.getOwnPropertyNames(globalThis)'));
-  const found = { globalThis: Object.getOwnPropertyNames(globalThis).filter((name) => !own.has(name) && globalThis[name] !== undefined) };
-  const ofFunctions = ['length', 'name', 'prototype', 'arguments', 'caller'];
-  const names = [...builtinModules, 'sea', 'sqlite', 'test', 'test/reporters'].map((name) => name.replace('node:', ''));
-  for (const name of names.filter((name) => isBuiltin('node:' + name))) {
-    const module = require('node:' + name);
-    found[name] = Object.getOwnPropertyNames(module).filter((key) =>
-      key !== 'constants' && !(typeof module === 'function' && ofFunctions.includes(key)) && Object(module[key]) === module[key]);
-  }
-  process.stdout.write(JSON.stringify(found));`;
-
-function offered(): Record<string, string[]> {
-  const file = join(projectOf({ 'survey.cjs': survey }), 'survey.cjs');
-  return JSON.parse(execFileSync(process.execPath, ['--no-warnings', file], { encoding: 'utf8', env: {} }));
-}
+import { membersOfGlobals, offered } from './offered.ts';
+import { printedBy, projectOf, simulated } from './projects.ts';
 
 const entryOf = (name: string): AllowListEntry | undefined =>
   name === 'globalThis' ? globals : modules[name];
+
+const listedIn = (entry: AllowListEntry = {}) =>
+  [entry.simulated, entry.pure, entry.refused].flatMap((list) => namesIn(list));
 
 test('every module, member and global variable is simulated, pure or refused', () => {
   const unlisted = Object.entries(offered()).flatMap(([name, members]) => {
     if (handMade.includes(name)) return [];
     const entry = entryOf(name);
     if (entry === undefined) return [name];
-    const listed = [entry.simulated, entry.pure, entry.refused].flatMap((list) => namesIn(list));
-    return members.filter((key) => !listed.includes(key)).map((key) => `${name}.${key}`);
+    return members.filter((key) => !listedIn(entry).includes(key)).map((key) => `${name}.${key}`);
   });
   expect(unlisted).toEqual([]);
 });
@@ -51,7 +36,7 @@ test('every module, member and global variable is simulated, pure or refused', (
 test('every global variable is recognized as JavaScript’s or as Node’s', () => {
   const { language, globals: ofNode } = ownNames();
   expect(language.filter((name) => !languageGlobals.has(name))).toEqual([]);
-  // Node 26 adds `DOMException` to its global object in C++.
+  // Node adds `DOMException` to its global object in C++.
   const recognized = [...ofNode, 'DOMException'];
   expect(offered().globalThis!.filter((name) => !recognized.includes(name))).toEqual([]);
 });
@@ -88,4 +73,28 @@ test('a process gets what the list says, and of Node’s own functions only the 
   expect(await printedBy(join(projectOf({ 'main.cjs': main }), 'main.cjs'))).toEqual(['walked']);
   for (const member of found) compare(...member);
   expect(mismatches).toEqual([]);
+});
+
+const pathsOfGlobals = (): string[] =>
+  Object.entries(membersOfGlobals()).flatMap(([name, keys]) => keys.map((key) => `${name}.${key}`));
+
+test('every member of a global variable is simulated, pure or refused', () => {
+  const listed = Object.entries(globalMembers).flatMap(([name, entry]) =>
+    listedIn(entry).map((key) => `${name}.${key}`),
+  );
+  expect(pathsOfGlobals().sort()).toEqual(listed.sort());
+});
+
+test('a process has every member of every global variable', async () => {
+  const main = `console.log(${JSON.stringify(pathsOfGlobals())}.filter((path) => eval(path) === undefined));`;
+  expect(await printedBy(join(projectOf({ 'main.cjs': main }), 'main.cjs'))).toEqual(['[]']);
+});
+
+test.each(
+  Object.entries(globalMembers).flatMap(([name, { refused }]) =>
+    namesIn(refused).map((key) => `${name}.${key}`),
+  ),
+)('%s is refused by its name', async (path) => {
+  const { outcome } = await simulated(join(projectOf({ 'main.cjs': `${path}();` }), 'main.cjs'));
+  expect(outcome.unsupported?.capability).toBe(path);
 });

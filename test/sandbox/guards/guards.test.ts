@@ -1,11 +1,15 @@
+import nodeCrypto from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { setTimeout as delay } from 'node:timers/promises';
+import { getHeapStatistics } from 'node:v8';
+import { createGzip } from 'node:zlib';
 import { afterEach, expect, test, vi } from 'vitest';
 import { type HeldGuards, holdGuards } from '../../../sim/sandbox/guards/guards.ts';
 import {
   NondeterminismError,
   type NondeterminismReport,
 } from '../../../sim/sandbox/guards/nondeterminism.ts';
+import type { Untyped } from '../../../sim/sandbox/modules/node-internals.ts';
 
 const all: HeldGuards[] = [];
 afterEach(() => {
@@ -49,6 +53,12 @@ const sources: [what: string, task: () => unknown][] = [
   ['fetch', () => fetch('http://localhost')],
   ['new MessageChannel', () => new MessageChannel()],
   ['new WeakRef', () => new WeakRef({})],
+  ['crypto.rng', () => Reflect.get(nodeCrypto, 'rng')(1)],
+  ['crypto.checkPrime', () => nodeCrypto.checkPrime(3n, () => {})],
+  ['zlib.createGzip', () => createGzip()],
+  ['new CompressionStream', () => new CompressionStream('gzip')],
+  ['v8.getHeapStatistics', () => getHeapStatistics()],
+  ['process.memoryUsage.rss', () => process.memoryUsage.rss()],
   ['process.hrtime', () => process.hrtime()],
   ['process.hrtime.bigint', () => process.hrtime.bigint()],
   ['process.exit', () => process.exit(1)],
@@ -56,8 +66,8 @@ const sources: [what: string, task: () => unknown][] = [
   ['timers.promises.setTimeout', () => delay(1)],
 ];
 
-for (const name of Object.getOwnPropertyNames(Temporal.Now))
-  sources.push([`Temporal.Now.${name}`, () => Reflect.get(Temporal.Now, name)()]);
+const { Now } = (globalThis as Untyped).Temporal;
+for (const name of Object.getOwnPropertyNames(Now)) sources.push([`Temporal.Now.${name}`, () => Now[name]()]);
 
 test.each(sources)('%s is out of bounds in a quantum, and nowhere else', (what, task) => {
   const { guards, reports } = held();

@@ -176,6 +176,25 @@ test.each([
   expect((await run(server)).refused).toMatchObject({ what, instead: expect.stringContaining('views') });
 });
 
+test('the scheduler and files use the clock of the machine', async () => {
+  const { said } = await run(
+    "await scheduler.wait(300); say(since()); say(new File([], 'a').lastModified === Date.now());",
+    { top: "import { scheduler } from 'node:timers/promises';" },
+  );
+  expect(said).toEqual([300, true]);
+});
+
+test.each([
+  ['util.debounce', '', 'debounce(() => {}, 1)'],
+  ['util.throttle()', 'const early = throttle(() => {}, 1, 1);', 'early()'],
+  ['navigator.locks.request', '', "navigator.locks.request('a', () => {})"],
+  ['URL.createObjectURL', '', 'URL.createObjectURL(new Blob([]))'],
+  ['new sqlite.Database', "import { Database } from 'node:sqlite';", "new Database('never')"],
+])('%s is refused by its name', async (what, start, call) => {
+  const top = `import { debounce, throttle } from 'node:util'; ${start}`;
+  expect((await run(`try { ${call}; } catch {}`, { top })).refused).toMatchObject({ what, host: 'n1' });
+});
+
 test('the outside world stays out of bounds', async () => {
   const { refused } = await run("try { fetch('http://localhost'); } catch {}");
   expect(refused).toMatchObject({ what: 'fetch', host: 'n1' });

@@ -6,11 +6,15 @@ import { EventEmitter, once } from 'node:events';
 import fs from 'node:fs';
 import net from 'node:net';
 import os from 'node:os';
+import { monitorEventLoopDelay } from 'node:perf_hooks';
+import sqlite from 'node:sqlite';
 import { Readable } from 'node:stream';
 import timers from 'node:timers/promises';
-import { promisify } from 'node:util';
+import util, { promisify } from 'node:util';
+import v8 from 'node:v8';
 import zlib from 'node:zlib';
 import { expect, test, vi } from 'vitest';
+import { installWrappers } from '../../../sim/sandbox/guards/guards.ts';
 import type { Untyped } from '../../../sim/sandbox/modules/node-internals.ts';
 import { calm, failure, Lab, passes } from './lab.ts';
 
@@ -95,6 +99,45 @@ test.each<[string, () => unknown, unknown]>([
     ['module', 'instance'],
   ],
   ['zlib', async () => String(await promisify(zlib.gunzip)(await promisify(zlib.gzip)('text'))), 'text'],
+  [
+    'util.debounce',
+    () => {
+      const debounced = util.debounce((value: number) => value, 60_000);
+      return Promise.all([debounced(1), debounced(2)]);
+    },
+    [2, 2],
+  ],
+  [
+    'util.throttle',
+    async () => {
+      const [from, throttled] = [Date.now(), util.throttle(() => Date.now(), 1, 60_000)];
+      return (await Promise.all([throttled(), throttled()])).map((at) => Math.round((at - from) / 1000));
+    },
+    [0, 60],
+  ],
+  [
+    'navigator.locks',
+    async () => {
+      const from = Date.now();
+      const hold = () => navigator.locks.request('a', () => timers.setTimeout(60_000));
+      await Promise.all([hold(), hold()]);
+      return Date.now() - from;
+    },
+    120_000,
+  ],
+  ['File', () => new File([], 'a').lastModified === Date.now(), true],
+  ['the figures of V8', () => v8.getHeapStatistics().used_heap_size, 2 ** 24],
+  [
+    'a monitor of the event loop',
+    () => [monitorEventLoopDelay().enable(), performance.eventLoopUtilization().active],
+    [true, 0],
+  ],
+  ['SQLite in memory', () => new sqlite.DatabaseSync(':memory:').prepare('select 1 as one').get()!.one, 1],
+  [
+    'WebAssembly from a response',
+    async () => (await WebAssembly.compileStreaming(new Response(emptyModule))) instanceof WebAssembly.Module,
+    true,
+  ],
   ['os', () => os.hostname(), 'n1'],
   [
     "the project's files",
@@ -126,6 +169,8 @@ test.each<[string, () => unknown, string]>([
   ['net.connect', () => net.connect(1), 'm.request'],
   ['fs.writeFileSync', () => fs.writeFileSync('never', ''), 'm.storage'],
   ['fs.readFile of /etc/passwd', () => fs.readFileSync('/etc/passwd'), "project's own"],
+  ['URL.createObjectURL', () => URL.createObjectURL(new Blob([])), 'mock it'],
+  ['node:sqlite with a file', () => new sqlite.DatabaseSync('never'), ':memory:'],
   ['child_process.execSync', () => childProcess.execSync('true'), 'mock it'],
   [
     'a real timer',
@@ -136,6 +181,32 @@ test.each<[string, () => unknown, string]>([
   const { message } = await failure(calm, onMachine(feature));
   expect(message).toContain(`cannot use ${name}`);
   expect(message).toContain(advice);
+});
+
+test('each machine has locks of its own', async () => {
+  await passes(calm, async (sim) => {
+    const nodes = await sim.machines('n', 2, () => ({
+      take: () =>
+        new Promise((resolve) => {
+          void navigator.locks.request('a', { ifAvailable: true }, (lock) => {
+            resolve(lock !== null);
+            return new Promise(() => {});
+          });
+        }),
+    }));
+    expect([await nodes[0].take(), await nodes[1].take(), await nodes[0].take()]).toEqual([
+      true,
+      true,
+      false,
+    ]);
+  });
+});
+
+test('a debounced function that is older than the run is refused', async () => {
+  const uninstall = installWrappers();
+  const debounced = util.debounce(() => {}, 1);
+  const { message } = await failure(calm, onMachine(debounced)).finally(uninstall);
+  expect(message).toMatch(/cannot use util.debounce\(\).*in its closure/s);
 });
 
 test('options after the body are refused, since they would be ignored', async () => {

@@ -23,3 +23,11 @@ export const asItIs = ({ args, real }: WrappedCall): unknown => real(...args);
 
 /** By the name of what each replaces. */
 export type Replacements = Readonly<Record<string, (call: WrappedCall, machine: CallingMachine) => unknown>>;
+
+/** Replaces the members of `owner` by those of `functions` that are functions, and that need no machine. */
+export const fromFunctions = (owner: string, functions: object): Replacements =>
+  Object.fromEntries(
+    Object.entries(functions)
+      .filter(([, value]) => typeof value === 'function')
+      .map(([key, replacement]) => [`${owner}.${key}`, ({ args }: WrappedCall) => replacement(...args)]),
+  );

@@ -16,24 +16,32 @@ import { running } from '../../../sandbox/guards/running.ts';
 import { unsupported } from '../../../sandbox/guards/unsupported.ts';
 import type { Untyped } from '../../../sandbox/modules/node-internals.ts';
 import { sourcesOf } from '../../process/crypto/randomness.ts';
+import { compilingAtOnce } from '../../process/intrinsics/intrinsics.ts';
 import { followPromises } from '../promise-owners.ts';
-import { asItIs, type CallingMachine, type Replacements } from './caller.ts';
+import { asItIs, type CallingMachine, fromFunctions, type Replacements } from './caller.ts';
 import { files, insteadOfFiles } from './files.ts';
 import { MachineListeners } from './listeners.ts';
 import { createChannel } from './message-channel.ts';
 import { fromNodeParts, nodeParts, useNodePartsFor } from './node-parts.ts';
 import { RealWork } from './real-work.ts';
 import { later, time } from './time.ts';
+import { waiting } from './waiting.ts';
 
 const insteadOfNetwork =
   'give the code a transport that uses m.send, m.request or m.links, or test it as a program';
 
 const { WebAssembly } = globalThis as Untyped;
 
+const inMemory = ({ args, real }: WrappedCall): unknown =>
+  args[0] === ':memory:'
+    ? real(...args)
+    : unsupported('node:sqlite with a file', "open the database ':memory:', or test the code as a program");
+
 const replacements: Replacements = {
   ...time,
   ...nodeParts,
   ...files,
+  ...waiting,
   'new WeakRef': ({ args: [target], real }, { kept }) => {
     kept.push(target);
     return real(target);
@@ -41,12 +49,9 @@ const replacements: Replacements = {
   'new FinalizationRegistry': ({ real }) => real(() => {}),
   'new MessageChannel': (_, machine) => createChannel(machine),
   'new worker_threads.MessageChannel': (_, machine) => createChannel(machine),
-  'WebAssembly.compile': async ({ args: [bytes] }) => new WebAssembly.Module(bytes),
-  'WebAssembly.instantiate': async ({ args: [source, imports] }) => {
-    if (source instanceof WebAssembly.Module) return new WebAssembly.Instance(source, imports);
-    const module = new WebAssembly.Module(source);
-    return { module, instance: new WebAssembly.Instance(module, imports) };
-  },
+  ...fromFunctions('WebAssembly', compilingAtOnce(WebAssembly)),
+  'new sqlite.Database': inMemory,
+  'new sqlite.DatabaseSync': inMemory,
   // An agent opens no connection by itself.
   'new http.Agent': asItIs,
   'new https.Agent': asItIs,
@@ -55,6 +60,7 @@ const replacements: Replacements = {
 };
 
 function adviceOn(what: string): string {
+  if (/^util\.\w+\(\)$/.test(what)) return 'make that function on a machine, for example in its closure';
   if (/^(new )?fs\./.test(what)) return insteadOfFiles;
   if (/^(new )?(net|tls|dgram|dns|https?|http2)\.|WebSocket|EventSource|BroadcastChannel/.test(what))
     return insteadOfNetwork;

@@ -1,4 +1,5 @@
 /** Notices real timers and I/O that have got past the wrappers, for example through a copy of `setTimeout` that is older than they are. */
+import { unguarded } from '../../../sandbox/guards/guards.ts';
 import { mainProcess } from '../../../sandbox/guards/main-realm.ts';
 import { refuse } from '../../../sandbox/guards/unsupported.ts';
 
@@ -10,7 +11,8 @@ const isOfStreams = (type: string): boolean => /^(PipeWrap|TTYWrap|SimpleWriteWr
 
 function countPending(): Map<string, number> {
   const counts = new Map<string, number>();
-  for (const type of mainProcess.getActiveResourcesInfo()) counts.set(type, (counts.get(type) ?? 0) + 1);
+  for (const type of unguarded(mainProcess.getActiveResourcesInfo))
+    counts.set(type, (counts.get(type) ?? 0) + 1);
   return counts;
 }
 

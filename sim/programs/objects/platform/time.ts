@@ -7,7 +7,7 @@ import { temporalNow } from '../../process/intrinsics/temporal.ts';
 import { asItIs, type CallingMachine, type Replacements } from './caller.ts';
 
 /** Lets a callback see the values of `AsyncLocalStorage` that its caller sees. */
-function inContext(callback: unknown): unknown {
+export function inContext(callback: unknown): unknown {
   if (typeof callback !== 'function') return callback;
   const resource = new AsyncResource('Timeout');
   return function (this: unknown, ...args: unknown[]) {
@@ -15,7 +15,7 @@ function inContext(callback: unknown): unknown {
   };
 }
 
-const ofProtocols = (name: string, { globals }: CallingMachine, ...args: unknown[]): Untyped =>
+export const ofProtocols = (name: string, { globals }: CallingMachine, ...args: unknown[]): Untyped =>
   machineGlobals[name]!(globals, ...(args as never[]));
 
 /** Runs a callback in a later turn of the machine, as Node does when its thread pool is done. */
@@ -67,9 +67,6 @@ export const time: Replacements = {
   ...Object.fromEntries([...timers, ...temporal]),
   'timers.promises.setInterval': ({ args: [ms, value, options] }, machine) =>
     everyInterval(machine, ms, value, options),
-  'scheduler.wait': ({ args: [ms, options] }, machine) =>
-    ofProtocols('timers.promises.setTimeout', machine, ms, undefined, options),
-  'scheduler.yield': (_, machine) => ofProtocols('timers.promises.setImmediate', machine),
   'process.hrtime': ({ args: [[seconds, rest] = [0, 0]] }, machine) => {
     const passed = nanoseconds(machine) - 1e9 * seconds - rest;
     return [Math.floor(passed / 1e9), passed % 1e9];

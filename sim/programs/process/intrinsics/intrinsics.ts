@@ -26,7 +26,8 @@ export function adaptIntrinsics(global: Global, { now, random, timeZone }: Intri
   adaptTemporal(global, now, zoneOf);
   global.Math.random = random;
   Object.assign(global, { WeakRef: StrongRef, FinalizationRegistry: IdleRegistry });
-  compileAtOnce(Reflect.get(global, 'WebAssembly'));
+  const assembly = Reflect.get(global, 'WebAssembly');
+  Object.assign(assembly, compilingAtOnce(assembly));
 }
 
 /** Replaces `WeakRef`. Garbage collection cannot be repeated, so the target is never collected. */
@@ -53,14 +54,21 @@ interface Assembly {
   readonly Instance: new (module: object, imports?: object) => object;
 }
 
-/** In the background, compiling would finish at an unpredictable time. */
-function compileAtOnce(real: Assembly): void {
-  Object.assign(real, {
-    compile: async (bytes: Uint8Array) => new real.Module(bytes),
-    instantiate: async (source: Uint8Array | object, imports?: object) => {
-      if (source instanceof real.Module) return new real.Instance(source, imports);
-      const module = new real.Module(source as Uint8Array);
-      return { module, instance: new real.Instance(module, imports) };
-    },
-  });
+type Download = Response | Promise<Response>;
+
+/** The asynchronous functions of `WebAssembly`. In the background, compiling would finish at an unpredictable time. */
+export function compilingAtOnce(real: Assembly) {
+  const compile = async (bytes: Uint8Array) => new real.Module(bytes);
+  const instantiate = async (source: Uint8Array | object, imports?: object) => {
+    if (source instanceof real.Module) return new real.Instance(source, imports);
+    const module = new real.Module(source as Uint8Array);
+    return { module, instance: new real.Instance(module, imports) };
+  };
+  return {
+    compile,
+    instantiate,
+    compileStreaming: async (source: Download) => compile(await (await source).bytes()),
+    instantiateStreaming: async (source: Download, imports?: object) =>
+      instantiate(await (await source).bytes(), imports),
+  };
 }

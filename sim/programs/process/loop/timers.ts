@@ -68,7 +68,9 @@ export class TimerBinding {
         watched(library.evaluate('internal/timers'), 'insert', (timer) => this.#note(timer, false)),
       timers: () => watched(library.evaluate('timers'), 'clearTimeout', (timer) => this.#note(timer, true)),
     };
-    library.add({ copies: /^timers\/promises$/, modules, bindings: { timers } });
+    // These modules keep the functions of `timers`, or the clock, that they find when they load.
+    const copies = /^(timers\/promises|internal\/util\/(debounce|throttle))$/;
+    library.add({ copies, modules, bindings: { timers } });
   }
 
   #note(timer: Untyped, isCleared: boolean): void {

@@ -1,5 +1,5 @@
 /**
- * Every built-in module, member and global variable of Node 20, 22, 24 and 26. A process gets Node's own version of a member only if it
+ * Every built-in module, member and global variable of Node 26. A process gets Node's own version of a member only if it
  * is listed as pure. Whatever is not listed is refused when it is called, and makes a test fail until someone has looked at it.
  * Names are separated by spaces.
  */
@@ -48,6 +48,37 @@ export const globals: AllowListEntry = {
   refused: 'Navigator',
 };
 
+/** The members of those global objects and classes that have any. `process` and `console` are made by hand. */
+export const globalMembers: Readonly<Record<string, AllowListEntry>> = {
+  AbortSignal: { simulated: 'timeout', pure: 'abort any' },
+  Atomics: {
+    simulated: 'wait waitAsync notify',
+    pure: 'load store add sub and or xor exchange compareExchange isLockFree pause',
+  },
+  Buffer: {
+    pure: 'from copyBytesFrom of alloc allocUnsafe allocUnsafeSlow isBuffer compare isEncoding concat byteLength stringLength',
+  },
+  crypto: { simulated: 'subtle getRandomValues randomUUID' },
+  navigator: { simulated: 'hardwareConcurrency language languages locks platform userAgent' },
+  performance: {
+    simulated: 'now timeOrigin toJSON mark measure timerify eventLoopUtilization nodeTiming',
+    pure: `clearMarks clearMeasures clearResourceTimings getEntries getEntriesByName getEntriesByType markResourceTiming
+      setResourceTimingBufferSize onresourcetimingbufferfull`,
+  },
+  PerformanceObserver: { pure: 'supportedEntryTypes' },
+  ReadableStream: { pure: 'from' },
+  Response: { pure: 'error json redirect' },
+  sessionStorage: { simulated: 'clear getItem key length removeItem setItem' },
+  SubtleCrypto: { pure: 'supports' },
+  // `system/substitutes.ts` refuses the call, because all processes share the class.
+  URL: { pure: 'parse canParse revokeObjectURL', refused: 'createObjectURL' },
+  WebAssembly: {
+    simulated: 'compile instantiate compileStreaming instantiateStreaming',
+    pure: `validate Module Instance Table Memory Global Tag JSTag Exception CompileError LinkError RuntimeError Suspending promising
+      SuspendError`,
+  },
+};
+
 const withSync = (names: string): string => names.replace(/\S+/g, '$& $&Sync');
 
 const fileOperations = `access appendFile chmod chown copyFile cp glob lchmod lchown link lstat lutimes mkdir mkdtemp mkstemp open
@@ -60,7 +91,7 @@ const dns: AllowListEntry = {
 };
 
 const assert: AllowListEntry = {
-  pure: `AssertionError CallTracker Assert fail ok equal notEqual deepEqual notDeepEqual deepStrictEqual notDeepStrictEqual
+  pure: `AssertionError Assert fail ok equal notEqual deepEqual notDeepEqual deepStrictEqual notDeepStrictEqual
     partialDeepStrictEqual strictEqual notStrictEqual throws rejects doesNotThrow doesNotReject ifError match doesNotMatch strict`,
 };
 
@@ -70,12 +101,12 @@ const path: AllowListEntry = {
 };
 
 const util: AllowListEntry = {
-  simulated: 'debug debuglog isDeepStrictEqual isPartialDeepStrictEqual log parseArgs styleText',
-  pure: `_errnoException _exceptionWithHostPort _extend aborted callbackify convertProcessSignalToExitCode debounce deprecate diff format
-    formatWithOptions getCallSite getCallSites getSystemErrorMap getSystemErrorMessage getSystemErrorName inherits inspect isArray
-    isBoolean isBuffer isDate isError isFunction isNull isNullOrUndefined isNumber isObject isPrimitive isRegExp isString isSymbol
-    isUndefined markPromiseAsHandled MIMEParams MIMEType parseEnv promisify stripVTControlCharacters TextDecoder TextEncoder throttle
-    toUSVString transferableAbortController transferableAbortSignal types`,
+  simulated:
+    'debounce debug debuglog isDeepStrictEqual isPartialDeepStrictEqual parseArgs styleText throttle',
+  pure: `_errnoException _exceptionWithHostPort _extend aborted callbackify convertProcessSignalToExitCode deprecate diff format
+    formatWithOptions getCallSites getSystemErrorMap getSystemErrorMessage getSystemErrorName inherits inspect isArray
+    markPromiseAsHandled MIMEParams MIMEType parseEnv promisify stripVTControlCharacters TextDecoder TextEncoder toUSVString
+    transferableAbortController transferableAbortSignal types`,
   refused: 'setTraceSigInt',
 };
 
@@ -88,8 +119,6 @@ const inspector: AllowListEntry = {
 const compressors =
   'Deflate Inflate Gzip Gunzip DeflateRaw InflateRaw Unzip BrotliCompress BrotliDecompress ZstdCompress ZstdDecompress';
 const compressions = compressors.replace(/\b\w/g, (letter) => letter.toLowerCase());
-
-const readableStatics = 'ReadableState _fromList from fromWeb toWeb wrap';
 
 /** By name, without `node:`. Numbers, strings, symbols and `constants` are always pure. */
 export const modules: Readonly<Record<string, AllowListEntry>> = {
@@ -108,12 +137,6 @@ export const modules: Readonly<Record<string, AllowListEntry>> = {
     simulated: 'Server setupConnectionsTracking httpServerPreClose',
     pure: 'STATUS_CODES ServerResponse storeHTTPOptions _connectionListener',
   },
-  _stream_duplex: { pure: 'fromWeb toWeb from' },
-  _stream_passthrough: {},
-  _stream_readable: { pure: readableStatics },
-  _stream_transform: {},
-  _stream_wrap: { refused: 'StreamWrap', isAvoided: true },
-  _stream_writable: { pure: 'WritableState fromWeb toWeb' },
   _tls_common: { pure: 'SecureContext createSecureContext translatePeerCertificate' },
   _tls_wrap: { simulated: 'TLSSocket Server createServer connect' },
   assert,
@@ -123,7 +146,7 @@ export const modules: Readonly<Record<string, AllowListEntry>> = {
     pure: 'AsyncLocalStorage AsyncResource asyncWrapProviders executionAsyncId executionAsyncResource triggerAsyncId',
   },
   buffer: {
-    pure: 'Buffer SlowBuffer transcode isUtf8 isAscii isLatin1 btoa atob Blob File resolveObjectURL',
+    pure: 'Buffer transcode isUtf8 isAscii isLatin1 btoa atob Blob File resolveObjectURL',
   },
   child_process: {
     simulated: '_forkChild ChildProcess exec execFile execFileSync execSync fork spawn spawnSync',
@@ -137,13 +160,13 @@ export const modules: Readonly<Record<string, AllowListEntry>> = {
       ${withSync('generateKey generateKeyPair generatePrime')} checkPrime pbkdf2 scrypt hkdf argon2 sign verify createSign Sign
       createECDH ECDH createDiffieHellman createDiffieHellmanGroup getDiffieHellman DiffieHellman DiffieHellmanGroup publicEncrypt
       encapsulate decapsulate webcrypto subtle`,
-    pure: `checkPrimeSync pbkdf2Sync scryptSync hkdfSync argon2Sync createCipher createDecipher createCipheriv createDecipheriv createHash
+    pure: `checkPrimeSync pbkdf2Sync scryptSync hkdfSync argon2Sync createCipheriv createDecipheriv createHash
       createHmac createMac createPrivateKey createPublicKey createSecretKey createVerify diffieHellman getCiphers getCipherInfo getCurves
-      getFips getHashes getMacs hash parsePKCS12 privateDecrypt privateEncrypt publicDecrypt timingSafeEqual Certificate Cipher Cipheriv
-      Decipher Decipheriv Hash Hmac KeyObject Verify X509Certificate`,
+      getFips getHashes getMacs hash parsePKCS12 privateDecrypt privateEncrypt publicDecrypt timingSafeEqual Certificate Cipheriv
+      Decipheriv Hash Hmac KeyObject Verify X509Certificate`,
     refused: 'setEngine setFips secureHeapUsed',
   },
-  dgram: { simulated: '_createSocketHandle createSocket Socket' },
+  dgram: { simulated: 'createSocket Socket' },
   diagnostics_channel: {
     simulated:
       'channel hasSubscribers subscribe tracingChannel unsubscribe Channel boundedChannel BoundedChannel',
@@ -192,12 +215,12 @@ export const modules: Readonly<Record<string, AllowListEntry>> = {
       enableCompileCache findSourceMap flushCompileCache getCompileCacheDir getSourceMapsSupport globalPaths Module register
       setSourceMapsSupport syncBuiltinESMExports wrap wrapper`,
     pure: 'isBuiltin SourceMap',
-    refused: `_debug _findPath _preloadModules _readPackage _resolveLookupPaths _stat findPackageJSON registerHooks runMain
+    refused: `_findPath _preloadModules _readPackage _resolveLookupPaths _stat findPackageJSON registerHooks runMain
       stripTypeScriptTypes`,
     instead: 'skerry loads TypeScript itself; start the program without other loaders and hooks',
   },
   net: {
-    simulated: `_createServerHandle _setSimultaneousAccepts connect createConnection createServer Server Socket Stream BoundSocket
+    simulated: `_createServerHandle connect createConnection createServer Server Socket Stream BoundSocket
       _TransferredBoundSocket getDefaultAutoSelectFamily setDefaultAutoSelectFamily getDefaultAutoSelectFamilyAttemptTimeout
       setDefaultAutoSelectFamilyAttemptTimeout`,
     pure: '_normalizeArgs BlockList SocketAddress isIP isIPv4 isIPv6',
@@ -216,9 +239,10 @@ export const modules: Readonly<Record<string, AllowListEntry>> = {
   punycode: { simulated: 'ucs2 decode encode toASCII toUnicode', isAvoided: true },
   querystring: { pure: 'unescapeBuffer unescape escape stringify encode parse decode' },
   readline: {
-    pure: 'Interface clearLine clearScreenDown createInterface cursorTo emitKeypressEvents moveCursor promises',
+    simulated: 'Interface createInterface emitKeypressEvents promises',
+    pure: 'clearLine clearScreenDown cursorTo moveCursor',
   },
-  'readline/promises': { pure: 'Interface Readline createInterface' },
+  'readline/promises': { simulated: 'Interface createInterface', pure: 'Readline' },
   repl: {
     refused: 'start writer REPLServer Recoverable isValidSyntax builtinModules _builtinLibs',
     isAvoided: true,
@@ -251,13 +275,11 @@ export const modules: Readonly<Record<string, AllowListEntry>> = {
   },
   'test/reporters': { refused: 'dot junit lcov spec tap', isAvoided: true },
   timers: {
-    simulated:
-      'setTimeout clearTimeout setImmediate clearImmediate setInterval clearInterval _unrefActive active enroll unenroll promises',
+    simulated: 'setTimeout clearTimeout setImmediate clearImmediate setInterval clearInterval promises',
   },
   'timers/promises': { simulated: 'setTimeout setImmediate setInterval scheduler' },
   tls: {
-    simulated:
-      'TLSSocket Server createServer connect createSecurePair getCACertificates setDefaultCACertificates',
+    simulated: 'TLSSocket Server createServer connect getCACertificates setDefaultCACertificates',
     pure: `checkServerIdentity convertALPNProtocols createSecureContext getCertificateCompressionAlgorithms getCiphers rootCertificates
       SecureContext`,
   },
@@ -278,7 +300,7 @@ export const modules: Readonly<Record<string, AllowListEntry>> = {
       GeneratorFunction GeneratorObject Promise Map Set MapIterator SetIterator WeakMap WeakSet ArrayBuffer DataView SharedArrayBuffer
       Proxy ModuleNamespaceObject AnyArrayBuffer BoxedPrimitive ArrayBufferView TypedArray Uint8Array Uint8ClampedArray Uint16Array
       Uint32Array Int8Array Int16Array Int32Array Float16Array Float32Array Float64Array BigInt64Array BigUint64Array KeyObject
-      CryptoKey EventTarget`.replace(/\S+/g, 'is$&'),
+      CryptoKey`.replace(/\S+/g, 'is$&'),
   },
   v8: {
     simulated:
@@ -299,9 +321,9 @@ export const modules: Readonly<Record<string, AllowListEntry>> = {
   },
   worker_threads: {
     simulated: `Worker MessagePort MessageChannel BroadcastChannel parentPort workerData resourceLimits receiveMessageOnPort
-      setEnvironmentData getEnvironmentData threadName`,
+      setEnvironmentData getEnvironmentData threadName locks`,
     pure: 'markAsUntransferable isMarkedAsUntransferable markAsUncloneable',
-    refused: 'moveMessagePortToContext postMessageToThread locks',
+    refused: 'moveMessagePortToContext postMessageToThread',
   },
   zlib: {
     simulated: `${compressors} ${compressors.replace(/\S+/g, 'create$&')} ${compressions}`,

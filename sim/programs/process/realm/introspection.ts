@@ -4,6 +4,7 @@ import { builtinModules } from 'node:module';
 import { format } from 'node:util';
 import v8 from 'node:v8';
 import { always } from '../../../../protocols/assert.ts';
+import { unguarded } from '../../../sandbox/guards/guards.ts';
 import { unsupported } from '../../../sandbox/guards/unsupported.ts';
 import type { CommonJs } from '../../../sandbox/modules/commonjs.ts';
 import { nodeInternals, type Untyped } from '../../../sandbox/modules/node-internals.ts';
@@ -93,8 +94,10 @@ function acrossRealms(comparisons: Readonly<Record<string, Untyped>>, intrinsics
 
 /** `util.debuglog`, for the environment and the output of the process. */
 const debuglogOf = (process: Untyped) => (section: string, onFirstCall?: (log: unknown) => void) => {
-  const patterns = String(process.env.NODE_DEBUG ?? '').replace(/[|\\{}()[\]^$+?.]/g, '\\$&');
-  const enabled = new RegExp(`^(${patterns.replaceAll('*', '.*').replaceAll(',', '|')})$`, 'i').test(section);
+  const patterns = String(process.env.NODE_DEBUG ?? '')
+    .split(',')
+    .map((name) => name.split('*').map(RegExp.escape).join('.*'));
+  const enabled = new RegExp(`^(${patterns.join('|')})$`, 'i').test(section);
   let notify = onFirstCall;
   const log = (...parts: unknown[]): void => {
     const pending = notify;
@@ -130,12 +133,12 @@ function moduleMembers(): object {
 }
 
 /** The members of `node:v8`, with fixed figures: real ones would differ from run to run. */
-function v8Members(): object {
+export function v8Members() {
   const [used, total, limit] = [2 ** 24, 2 ** 25, 2 ** 32];
   const zeros = (real: object) => Object.fromEntries(Object.keys(real).map((key) => [key, 0]));
   return {
     getHeapStatistics: () => ({
-      ...zeros(v8.getHeapStatistics()),
+      ...zeros(unguarded(v8.getHeapStatistics)),
       ...{ total_heap_size: total, total_physical_size: total, total_available_size: limit - used },
       ...{ used_heap_size: used, heap_size_limit: limit, number_of_native_contexts: 1 },
     }),

@@ -31,12 +31,10 @@ const getters = Object.entries<Getter>({
         return Reflect.construct(target, all, newTarget);
       },
     }),
-  ...('navigator' in globalThis && { navigator: createNavigator }),
-  ...('sessionStorage' in globalThis && {
-    // Node has it only if the command line names a file for it.
-    localStorage: () => undefined,
-    sessionStorage: (library) => library.evaluate('internal/webstorage').sessionStorage,
-  }),
+  navigator: createNavigator,
+  // Node has it only if the command line names a file for it.
+  localStorage: () => undefined,
+  sessionStorage: (library) => library.evaluate('internal/webstorage').sessionStorage,
 });
 
 function createNavigator(library: NodeLibrary): object {
@@ -46,6 +44,9 @@ function createNavigator(library: NodeLibrary): object {
     hardwareConcurrency: 1,
     language: 'en-US',
     languages: ['en-US'],
+    get locks() {
+      return library.require('internal/locks').locks;
+    },
     platform,
     userAgent: `Node.js/${major}`,
   };

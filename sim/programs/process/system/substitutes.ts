@@ -1,6 +1,7 @@
 /** What Node's shared modules get instead of a guarded function while a simulated thread runs: `console.time` calls `process.hrtime`. */
 import { originalOf } from '../../../sandbox/guards/guards.ts';
 import { type RunningThread, running } from '../../../sandbox/guards/running.ts';
+import { unsupported } from '../../../sandbox/guards/unsupported.ts';
 import { nodeInternals, type Untyped } from '../../../sandbox/modules/node-internals.ts';
 import type { EventLoop } from '../loop/event-loop.ts';
 
@@ -23,6 +24,8 @@ const forwarders: Readonly<Record<string, Forwarder>> = {
   'process.hrtime': (process) => process.hrtime,
   'process.hrtime.bigint': (process) => process.hrtime.bigint,
   'process.emitWarning': (process) => process.emitWarning,
+  'URL.createObjectURL': () => () =>
+    unsupported('URL.createObjectURL', 'pass the Blob itself, or use a data: URL'),
   'AbortSignal.timeout': (_, loop) => (ms: number) => {
     nodeInternals().require('internal/validators').validateUint32(ms, 'delay', false);
     const controller = new AbortController();
