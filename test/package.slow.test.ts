@@ -8,7 +8,6 @@ import { fileURLToPath } from 'node:url';
 import { publint } from 'publint';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { parse } from 'yaml';
-import { nodeOfVersion } from './node-versions.ts';
 import { plugins } from './plugins.ts';
 import { isRelease } from './release.ts';
 import { commandsOf, fencesOf, fits, shape, writeFences } from './reports/fences.ts';
@@ -28,10 +27,9 @@ const installMs = 600_000;
 /** Only a release needs the very newest versions, so other runs use what `npm ci` has downloaded. */
 const caching = isRelease ? '' : '--prefer-offline';
 
-/** A folder in which commands run with one version of Node. */
+/** A folder in which commands run. */
 class Project {
   readonly folder: string;
-  node = process.execPath;
 
   constructor(folder: string) {
     this.folder = folder;
@@ -42,7 +40,7 @@ class Project {
     const inherited = Object.entries(process.env).filter(
       ([name]) => !/^(VITEST|FORCE_COLOR|NODE_PATH|npm_config_local_prefix)/.test(name),
     );
-    const PATH = dirname(this.node) + delimiter + process.env.PATH;
+    const PATH = dirname(process.execPath) + delimiter + process.env.PATH;
     const env = { ...Object.fromEntries(inherited), PATH, NO_COLOR: '1' };
     return new Promise((resolve) => {
       execFile(
@@ -315,12 +313,10 @@ describe('in an empty project', () => {
 });
 
 if (isRelease)
-  describe('next to the newest versions of its peers, on Node 24', () => {
+  describe('next to the newest versions of its peers', () => {
     const project = new Project(join(work, 'newest'));
     beforeAll(async () => {
-      project.node = await nodeOfVersion(24);
       await project.install({ ...newestPeers, jest: 'latest' });
-      expect(await project.output('node --version')).toMatch(/^v24\./);
     }, installMs);
 
     followGuide(project, /\b(npx vitest|npx jest|node --test)\b/);
@@ -426,7 +422,6 @@ describe.each([
     { timeout: installMs },
     async (age, peers, advice) => {
       const project = new Project(join(work, `${manager} with ${age} peers`));
-      if (peers === newestPeers) project.node = await nodeOfVersion(24);
       await project.create(peers);
       await project.output(command);
       await project.output(`${skerry} init ledger && ${skerry} run ledger.yaml --seeds 2`);

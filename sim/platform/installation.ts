@@ -18,9 +18,6 @@ export function shippedPath(name: string): string {
   return path.startsWith('..') ? withSlashes(file) : path;
 }
 
-/** The versions of Node on which programs are known to run. */
-export const knownNodes = '20.19+, 22, 24 or 26';
-
 interface Manifest {
   readonly version: string;
   readonly exports: Readonly<Record<string, string | { readonly types: string; readonly default: string }>>;

@@ -1,6 +1,7 @@
 /** Files that are expensive to make and that outlast a command, such as the result of `initdb` and the binaries of Go programs. */
 import { createHash, randomUUID } from 'node:crypto';
 import { accessSync, chmodSync, constants, renameSync, rmSync } from 'node:fs';
+import module from 'node:module';
 import { homedir, tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { isPrivateFile, privateFolder } from './private-folder.ts';
@@ -48,6 +49,13 @@ export function cacheFolder(): string {
     // A user without a home makes the files each time.
     return substituteFolder();
   }
+}
+
+/** Speeds up whatever this thread imports from here on. Workers do not inherit the setting. */
+export function cacheCompiledModules(): void {
+  // Node's own default is a folder that any account can create.
+  const folder = privateFolder(join(tmpdir(), `skerry-compiled-${process.getuid?.() ?? 'all'}`));
+  if (folder !== undefined) module.enableCompileCache(folder);
 }
 
 let substitute: string | undefined;

@@ -3,7 +3,7 @@
 import { existsSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { knownNodes } from '../../sim/platform/installation.ts';
+import { insteadKnownNode } from '../../sim/programs/process/missing-bindings.ts';
 import { fixture, scenario, workplace } from './skerry.ts';
 
 const { folder, write, start } = workplace('built');
@@ -22,11 +22,11 @@ function run(file: string, cache: string, isBroken = false) {
   return start(['run', file, '--seeds', '3'], { XDG_CACHE_HOME: join(folder, cache), NODE_OPTIONS }).ended;
 }
 
-test('a Node that fails the self-test is unsupported, which is said once, with the versions that work', async () => {
+test('a Node that fails the self-test is unsupported, which is said once, with the way round', async () => {
   const { code, out, error } = await run('app.yaml', 'failing', true);
   expect(code).toBe(4);
   const text = (out + error).replace(/\s+/g, ' ');
-  expect([text.split(knownNodes).length - 1, text.includes(process.versions.node)]).toEqual([1, true]);
+  expect([text.split(insteadKnownNode).length - 1, text.includes(process.versions.node)]).toEqual([1, true]);
   expect((await run('app.yaml', 'failing')).code).toBe(0);
 });
 

@@ -186,7 +186,7 @@ test('a server that runs out of file descriptors continues', slow, async () => {
     'data/few',
     '--set',
   ];
-  // Node 20 opens nearly 200 modules at once while the program loads.
+  // The limit leaves room for the modules that are open while the program loads.
   const limited = [
     '-c',
     'ulimit -n 400; exec "$0" "$@"',

@@ -6,11 +6,11 @@
  */
 
 import { isPrimitive } from '../../check/plain.ts';
-import { knownNodes } from '../../platform/installation.ts';
+import { requiredNode } from '../../platform/required-node.ts';
 import { unsupported } from '../../sandbox/guards/unsupported.ts';
 
 /** The way round everything that skerry does not know of the running Node. */
-export const insteadKnownNode = `update skerry, or use a version of Node that it supports: ${knownNodes}`;
+export const insteadKnownNode = `update skerry, or use an earlier release of Node ${requiredNode}`;
 
 /**
  * The real bindings that copies of Node's modules may use, unless their process simulates them. Any other could reach the real

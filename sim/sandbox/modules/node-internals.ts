@@ -1,5 +1,5 @@
 /** Access to the internal modules and bindings of the running Node. */
-import { knownNodes } from '../../platform/installation.ts';
+import { requiredNode } from '../../platform/required-node.ts';
 import { mainProcess } from '../guards/main-realm.ts';
 import { scopesOf } from './inspector.ts';
 
@@ -28,5 +28,5 @@ function findInternals(): Internals {
   const scopes = scopesOf(Reflect.get(mainProcess, '_linkedBinding'));
   const { requireBuiltin: require, internalBinding: binding, primordials } = Object.assign({}, ...scopes);
   if (require && binding && primordials) return { require, binding, primordials };
-  throw new Error(`skerry cannot simulate programs on Node ${process.version}; use Node ${knownNodes}`);
+  throw new Error(`skerry cannot simulate programs on Node ${process.version}; use Node ${requiredNode}`);
 }

@@ -9,7 +9,7 @@ import { installCommand } from './package-manager.ts';
 
 export interface OptionalPackage {
   readonly name: string;
-  /** The oldest major version that works. This is the one that skerry suggests, because it runs on every supported version of Node. */
+  /** The oldest major version that works. It is the one that skerry suggests. */
   readonly major: number;
 }
 

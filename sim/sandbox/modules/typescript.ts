@@ -36,7 +36,7 @@ function stripped(text: string, file: string, compilerOptions: object): Output {
   try {
     return transformSync(text, {
       loader: file.endsWith('x') ? 'tsx' : 'ts',
-      target: 'node20',
+      target: 'node26',
       supported: { 'import-attributes': true },
       charset: 'utf8',
       sourcemap: 'external',

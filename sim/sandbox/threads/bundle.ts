@@ -16,7 +16,7 @@ export async function bundle(file: string): Promise<string> {
     write: false,
     platform: 'node',
     format: 'esm',
-    target: 'node20',
+    target: 'node26',
     sourcemap: 'inline',
     sourcesContent: false,
     // Paths in the source map are relative to this folder.

@@ -1,7 +1,7 @@
 /** The code of a worker thread: performs jobs one after the other, and posts the results. */
 import { parentPort, workerData } from 'node:worker_threads';
 import { Heartbeat } from '../../engine/kernel/heartbeat.ts';
-import { useCompileCache } from '../../platform/compile-cache.ts';
+import { cacheCompiledModules } from '../../platform/user-cache.ts';
 import {
   errorAsData,
   type JobReport,
@@ -25,7 +25,7 @@ port.on('message', (message: ToWorker) => {
   if (work !== undefined) void workOff(work);
 });
 
-useCompileCache();
+cacheCompiledModules();
 try {
   const loaded = (await import(module)) as { readonly work?: Work };
   if (typeof loaded.work !== 'function') throw new TypeError(`${module} exports no function "work"`);

@@ -475,7 +475,7 @@ function describeAbort({ heartbeat }: Member, cause: AbortedJob['cause'], error:
 const bundles = new Map<string, string>();
 
 /**
- * Not every supported version of Node can import TypeScript, so a module of the sources is bundled first. The bundle is in
+ * Node cannot strip all of TypeScript, such as parameter properties, so a module of the sources is bundled first. The bundle is in
  * the cache, which may have been deleted since.
  */
 export async function importable({ href, pathname }: URL): Promise<string> {

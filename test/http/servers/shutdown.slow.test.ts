@@ -46,7 +46,7 @@ test.each<[string, Case]>([
   expect(await failedCheck(given)).toBeUndefined();
 });
 
-test('a program that resets the connections of later requests fails, on every version of Node', async () => {
+test('a program that resets the connections of later requests fails', async () => {
   const options = {
     machines: { api: { run, env: { STOP: 'reset' } } },
     checks: ['graceful-shutdown'],

@@ -129,7 +129,7 @@ export const owners = {
     name: 'Go',
     language: 'go',
     tool: 'go',
-    project: { 'go.mod': 'module store\n\ngo 1.16\n' },
+    project: { 'go.mod': 'module store\n\ngo 1.27\n' },
     bodies: {
       put: 'return ask(ctx, address, nil, "put", key, value)',
       get: 'err = ask(ctx, address, &value, "get", key); return value, value != "", err',

@@ -365,3 +365,15 @@ test('a program sees the source of its functions as it was written', async () =>
   });
   expect(await printedBy(join(folder, 'main.mjs'))).toEqual(await printedByNode(join(folder, 'main.mjs')));
 });
+
+test('TypeScript may declare resources with using, also at the top of a module', async () => {
+  const main = `const resource = (name: string) => ({ [Symbol.dispose]: () => console.log(name) });
+    using outer = resource('outer');
+    { await using inner = resource('inner'); }
+    export const last: void = console.log('body');`;
+  expect(await printedBy(join(projectOf({ 'main.mts': main }), 'main.mts'))).toEqual([
+    'inner',
+    'body',
+    'outer',
+  ]);
+});

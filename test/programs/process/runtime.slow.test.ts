@@ -76,25 +76,22 @@ test.each([
   expect(outcomes[0]?.unsupported).toMatchObject({ capability });
 });
 
-// Before Node 26, there is nothing to test.
-if ('Temporal' in globalThis)
-  test('each process and each context has its own Temporal', async () => {
-    const main = `import { runInNewContext } from 'node:vm';
+test('each process and each context has its own Temporal', async () => {
+  const main = `import { runInNewContext } from 'node:vm';
       setTimeout(() => console.log(Temporal.Now.timeZoneId(), runInNewContext('Temporal.Now.timeZoneId()')), 1000);`;
-    const run = join(projectOf({ 'main.mjs': main }), 'main.mjs');
-    const machines = { a: { run, env: { TZ: 'Asia/Tokyo' } }, b: { run, env: { TZ: 'Europe/Paris' } } };
-    expect(await printed(machines)).toEqual([['Asia/Tokyo Asia/Tokyo'], ['Europe/Paris Europe/Paris']]);
-    expect(Reflect.get(globalThis, 'Temporal').Now.timeZoneId()).toBe('UTC');
-  });
+  const run = join(projectOf({ 'main.mjs': main }), 'main.mjs');
+  const machines = { a: { run, env: { TZ: 'Asia/Tokyo' } }, b: { run, env: { TZ: 'Europe/Paris' } } };
+  expect(await printed(machines)).toEqual([['Asia/Tokyo Asia/Tokyo'], ['Europe/Paris Europe/Paris']]);
+  expect(Reflect.get(globalThis, 'Temporal').Now.timeZoneId()).toBe('UTC');
+});
 
-if ('Temporal' in globalThis)
-  test('all of Temporal.Now follows the clock and the time zone of the process', async () => {
-    const main = `process.env.TZ = 'Asia/Tokyo';
+test('all of Temporal.Now follows the clock and the time zone of the process', async () => {
+  const main = `process.env.TZ = 'Asia/Tokyo';
       await new Promise((resolve) => setTimeout(resolve, 2500));
       const names = ['instant', 'zonedDateTimeISO', 'plainDateTimeISO', 'plainDateISO', 'plainTimeISO'];
       for (const name of names) console.log(Temporal.Now[name]().toString({ smallestUnit: 'second' }));`;
-    expect(await printedBy(join(projectOf({ 'main.mjs': main }), 'main.mjs'))).toEqual([
-      ...['2026-01-01T00:00:02Z', '2026-01-01T09:00:02+09:00[Asia/Tokyo]', '2026-01-01T09:00:02'],
-      ...['2026-01-01', '09:00:02'],
-    ]);
-  });
+  expect(await printedBy(join(projectOf({ 'main.mjs': main }), 'main.mjs'))).toEqual([
+    ...['2026-01-01T00:00:02Z', '2026-01-01T09:00:02+09:00[Asia/Tokyo]', '2026-01-01T09:00:02'],
+    ...['2026-01-01', '09:00:02'],
+  ]);
+});

@@ -2,7 +2,6 @@
 
 import { execFileSync } from 'node:child_process';
 import { readdirSync, readFileSync, symlinkSync } from 'node:fs';
-import { isBuiltin } from 'node:module';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { trackChanges } from '../../../sim/engine/world/programs/changes.ts';
@@ -18,17 +17,10 @@ test('a semicolon in a text, a comment or a trigger ends no statement', () => {
   expect(splitSql(`;${statements.join(';')}; -- ;`).map(({ text }) => text)).toEqual(statements);
 });
 
-// Node 20 has no such module, and cannot load the version of better-sqlite3 that comes with its binaries.
-// CI allows no skipped tests, and runs this file on later versions, too.
-const hasSqlite = isBuiltin('node:sqlite');
-if (hasSqlite || !process.env.CI) {
-  describe.skipIf(!hasSqlite)('node:sqlite (needs Node 22)', () =>
-    suite(`require('node:sqlite').DatabaseSync`),
-  );
-  describe.skipIf(!hasSqlite || !hasPackages)(`better-sqlite3 (needs Node 22; ${withoutPackages})`, () =>
-    suite(`require('better-sqlite3')`),
-  );
-}
+describe('node:sqlite', () => suite(`require('node:sqlite').DatabaseSync`));
+describe.skipIf(!hasPackages)(`better-sqlite3 (${withoutPackages})`, () =>
+  suite(`require('better-sqlite3')`),
+);
 
 function suite(library: string): void {
   function programOf(code: string): string {

@@ -1,6 +1,5 @@
 /** Races in a service that keeps its data in SQLite. */
 
-import { isBuiltin } from 'node:module';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { sweepOf } from '../../../test/http/servers/scenarios.ts';
@@ -15,11 +14,8 @@ const likes = `const db = new (require('node:sqlite').DatabaseSync)(__dirname + 
     response.end(String(n));
   }).listen(80);`;
 
-test.skipIf(!isBuiltin('node:sqlite'))(
-  'a race is found, and explained with its statements (needs Node 22)',
-  async () => {
-    const api = join(projectOf({ 'main.js': likes }), 'main.js');
-    const workload = { model: 'self', requests: { like: 'POST http://api/', read: 'GET http://api/' } };
-    expect((await sweepOf({ machines: { api }, workload }, 2)).text).toContain('update likes set n = ?');
-  },
-);
+test('a race is found, and explained with its statements', async () => {
+  const api = join(projectOf({ 'main.js': likes }), 'main.js');
+  const workload = { model: 'self', requests: { like: 'POST http://api/', read: 'GET http://api/' } };
+  expect((await sweepOf({ machines: { api }, workload }, 2)).text).toContain('update likes set n = ?');
+});

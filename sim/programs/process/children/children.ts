@@ -63,7 +63,7 @@ class ProcessHandle extends LoopHandle {
     return this.#child?.pid;
   }
 
-  /** Later versions of Node pass the fields of the request as separate arguments. */
+  /** Later releases of Node 26 pass the fields of the request as separate arguments. */
   spawn(file: SpawnRequest | string, ...[args, cwd, envPairs, stdio]: Untyped[]): UvStatus {
     const request = typeof file === 'string' ? { file, args, cwd, envPairs, stdio } : file;
     const exited = (status: number, signal = '') => this.poll(() => this.onexit(status, signal));

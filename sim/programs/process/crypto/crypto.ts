@@ -5,7 +5,7 @@
 import { constants, createHash, type KeyObject } from 'node:crypto';
 import { unguarded } from '../../../sandbox/guards/guards.ts';
 import { unsupported } from '../../../sandbox/guards/unsupported.ts';
-import { nodeInternals, type Untyped } from '../../../sandbox/modules/node-internals.ts';
+import type { Untyped } from '../../../sandbox/modules/node-internals.ts';
 import type { ThreadPool } from '../loop/event-loop.ts';
 import { derive, type LibraryPart } from '../node-library.ts';
 import {
@@ -27,9 +27,8 @@ import { ciphertextFor, signatureFor } from './schemes.ts';
  */
 const copies = /^(crypto|internal\/crypto\/(?!(keys|util|x509|webidl|hashnames|certificate)$).*)$/;
 
-/** How many arguments describe a key: its data, format, type and passphrase; in later versions of Node 24, also its curve. */
-const keyArguments = (): number =>
-  String(nodeInternals().require('internal/crypto/sig').Sign.prototype.sign).includes('namedCurve') ? 5 : 4;
+/** How many arguments describe a key: its data, format, type, passphrase and curve. */
+const keyArguments = 5;
 
 export const cryptoPart = (loop: ThreadPool, sources: RandomSources): LibraryPart => ({
   copies,
@@ -101,7 +100,7 @@ const slowJob =
 /** Removes the arguments that describe a key from the start of `args`, and returns the key. */
 function takeKey(args: Untyped[], type: 'Private' | 'Public'): KeyObject {
   const real = realBinding();
-  const description = args.splice(0, keyArguments());
+  const description = args.splice(0, keyArguments);
   let [handle] = description;
   if (!(handle instanceof real.KeyObjectHandle)) {
     handle = new real.KeyObjectHandle();

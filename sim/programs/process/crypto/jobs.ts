@@ -42,7 +42,7 @@ export function jobClass(name: string, prepare: Prepare, loop: ThreadPool): unkn
     readonly #mode: number;
     readonly #compute: () => JobOutcome;
 
-    /** From Node 24 on, `crypto.subtle` has a third mode, in which `run` returns a promise. */
+    /** In later releases of Node 26, `crypto.subtle` has a third mode, in which `run` returns a promise. */
     constructor(mode: number, ...args: unknown[]) {
       clearErrors();
       this.#mode = mode;

@@ -111,7 +111,7 @@ function statfsFields(files: StoredFiles): number[] {
   const free = Math.floor(Math.max(0, bytes - files.usedBytes()) / blockBytes);
   const inodes = 2 ** 22;
   const [ext4, blocks] = [0xef53, Math.ceil(bytes / blockBytes)];
-  // Later versions of Node report the size of a fragment, too.
+  // Later releases of Node 26 report the size of a fragment, too.
   const hasFragments = 'frsize' in nodeInternals().require('internal/fs/utils').getStatFsFromBinding([]);
   const sizes = hasFragments ? [blockBytes, blockBytes] : [blockBytes];
   return [ext4, ...sizes, blocks, free, free, inodes, inodes - files.list('').length];

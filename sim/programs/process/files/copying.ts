@@ -1,4 +1,4 @@
-/** The parts of `fs.cpSync` that are native since Node 22, and those of `fs.cp` since Node 26. */
+/** The native parts of `fs.cp` and `fs.cpSync`. */
 import type realFs from 'node:fs';
 import { posix } from 'node:path';
 import { decodePath, type PathArgument, withCode } from './arguments.ts';

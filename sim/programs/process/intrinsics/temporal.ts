@@ -6,14 +6,12 @@ import type { TimeZone } from './time-zone.ts';
 
 /** V8 creates `Temporal` on its first use, and a new context would get that of whoever uses it first. So call this before anything else does. */
 export function withOwnTemporal<Context extends object>(context: Context): Context {
-  if ('Temporal' in globalThis) runInContext('Temporal', context);
+  runInContext('Temporal', context);
   return context;
 }
 
-/** Does nothing before Node 26. */
 export function adaptTemporal(global: Global, now: () => number, zoneOf: () => TimeZone): void {
-  const { Now, Instant } = (global as Untyped).Temporal ?? {};
-  if (Now === undefined) return;
+  const { Now, Instant } = (global as Untyped).Temporal;
   Object.assign(
     Now,
     temporalNow(Instant, now, () => zoneOf().name),

@@ -1,5 +1,5 @@
 /**
- * The module `async_hooks` of a thread. Before Node 24, `AsyncLocalStorage` is built on hooks, which are called for every promise of
+ * The module `async_hooks` of a thread. Hooks are called for every promise of
  * the real process and make it several times slower. So the hooks of a thread are only enabled during quanta in which it runs.
  */
 import { afterQuantum, running } from '../../../sandbox/guards/running.ts';
@@ -75,7 +75,6 @@ export function addAsyncHooks(library: NodeLibrary, loop: EventLoop): void {
   };
 
   library.add({
-    copies: /^internal\/async_local_storage\/async_hooks$/,
     modules: {
       'internal/async_hooks': () =>
         derive(internal, { destroyHooksExist, emitDestroy, registerDestroyHook() {} }),

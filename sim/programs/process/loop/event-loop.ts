@@ -448,7 +448,7 @@ export class EventLoop {
   /** Runs callbacks, and returns false if one throws. In that case, Node has not left the async context of that callback. */
   #attempt(callbacks: Task): boolean {
     const { hooks, frames } = asyncContexts();
-    const outerFrame = frames?.current();
+    const outerFrame = frames.current();
     const outerId = hooks.executionAsyncId();
     try {
       callbacks();
@@ -458,7 +458,7 @@ export class EventLoop {
       while (hooks.hasAsyncIdStack() && hooks.executionAsyncId() !== outerId) {
         hooks.emitAfter(hooks.executionAsyncId());
       }
-      frames?.set(outerFrame);
+      frames.set(outerFrame);
       return false;
     }
   }
@@ -470,16 +470,12 @@ export class EventLoop {
 
 let contexts: { readonly hooks: Untyped; readonly frames: Untyped } | undefined;
 
-/** Where Node keeps the async context: on a stack of resources, and in later versions also in a frame. */
+/** Where Node keeps the async context: on a stack of resources, and in a frame. */
 function asyncContexts() {
-  if (contexts === undefined) {
-    const node = nodeInternals();
-    const hasFrames = node.binding('builtins').builtinIds.includes('internal/async_context_frame');
-    contexts = {
-      hooks: node.require('internal/async_hooks'),
-      frames: hasFrames ? node.require('internal/async_context_frame') : undefined,
-    };
-  }
+  contexts ??= {
+    hooks: nodeInternals().require('internal/async_hooks'),
+    frames: nodeInternals().require('internal/async_context_frame'),
+  };
   return contexts;
 }
 

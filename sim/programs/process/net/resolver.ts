@@ -33,13 +33,13 @@ function answerLater(
   return 0;
 }
 
-/** @param order a `DNS_ORDER_*`; in early versions of Node 20, false if IPv4 comes first */
+/** @param order a `DNS_ORDER_*` */
 function addressInfo(
   system: SocketProcess,
   name: string,
   family: number,
   hints: number,
-  order: unknown,
+  order: number,
 ): unknown[] {
   const { AI_V4MAPPED, DNS_ORDER_IPV6_FIRST } = nodeInternals().binding('cares_wrap');
   const all = lookUp(system, name);
@@ -64,7 +64,7 @@ export function createResolverBinding(system: SocketProcess): object {
     GetAddrInfoReqWrap: UvRequest,
     GetNameInfoReqWrap: UvRequest,
     QueryReqWrap: UvRequest,
-    getaddrinfo: (request: UvRequest, name: string, family: number, hints: number, order: unknown) =>
+    getaddrinfo: (request: UvRequest, name: string, family: number, hints: number, order: number) =>
       answerLater(system, 'GETADDRINFOREQWRAP', request, () =>
         addressInfo(system, name, family, hints, order),
       ),

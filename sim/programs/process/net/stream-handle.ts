@@ -12,7 +12,7 @@ interface PendingWrite {
   readonly complete: (status: UvStatus) => void;
 }
 
-/** Later versions of Node pass no request, and expect one back if the write has to wait. */
+/** Later releases of Node 26 pass no request, and expect one back if the write has to wait. */
 type WriteResult = UvStatus | UvRequest;
 
 export abstract class StreamHandle extends LoopHandle {

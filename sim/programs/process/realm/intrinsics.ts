@@ -38,7 +38,7 @@ const classes = [
   ...['Object', 'Function', 'Array', 'Promise', 'Date', 'RegExp', 'Map', 'Set', 'WeakMap', 'WeakSet'],
   ...['ArrayBuffer', 'SharedArrayBuffer', 'DataView', ...arrays.map((name) => `${name}Array`), ...errors],
   // The times of files.
-  ...('Temporal' in mainGlobal ? ['Temporal.Instant'] : []),
+  'Temporal.Instant',
 ];
 
 type Class = { readonly prototype: object };
@@ -98,11 +98,6 @@ export class Intrinsics {
       owner.getPrototypeOf = {
         getPrototypeOf: (value: object) => this.#counterpartOf(original(value)),
       }.getPrototypeOf;
-    }
-    // Older versions of Node add these to the main realm only.
-    for (const name of ['dispose', 'asyncDispose']) {
-      if (!(name in global.Symbol))
-        Reflect.defineProperty(global.Symbol, name, { value: Reflect.get(Symbol, name) });
     }
   }
 

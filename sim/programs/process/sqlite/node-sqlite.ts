@@ -1,6 +1,5 @@
 /** The module `node:sqlite` of a simulated process. */
 import { unguarded } from '../../../sandbox/guards/guards.ts';
-import { unsupported } from '../../../sandbox/guards/unsupported.ts';
 import { nodeInternals, type Untyped } from '../../../sandbox/modules/node-internals.ts';
 import type { SocketProcess } from '../net/system.ts';
 import { SqliteConnection } from './connection.ts';
@@ -8,14 +7,12 @@ import { databaseAt, impossibleFile } from './database.ts';
 import { type NativeConnection, override } from './native.ts';
 import { refuseInSqlite } from './sql.ts';
 
-/** The binding has all that the module has, and prints no warning about being experimental. */
+/** The binding has all that the module has, and no guard wraps it. */
 const real = (): Untyped => unguarded(() => nodeInternals().binding('sqlite'));
 const realClass = (): Untyped => real().Database ?? real().DatabaseSync;
 
 function nativeOf(handle: Untyped): NativeConnection {
   const { prepare, exec, close } = realClass().prototype;
-  if (!('isTransaction' in handle))
-    unsupported('node:sqlite of this version of Node', 'use Node 22.16 or later');
   return {
     get isInTransaction() {
       return handle.isOpen && handle.isTransaction;
@@ -103,7 +100,7 @@ export function createNodeSqlite(system: SocketProcess): object {
     DatabaseSync,
     StatementSync,
     constants,
-    ...(Session && { Session }),
+    Session,
     ...(Database && { Database: DatabaseSync, Statement }),
   };
 }

@@ -35,12 +35,11 @@ function createBinding(loop: EventLoop, originMs: number): object {
     Histogram: class extends real.Histogram {
       #lastMs: number | undefined;
 
-      // Node 20 defines the native method on the instance.
-      readonly recordDelta = (): void => {
+      recordDelta(): void {
         const nowMs = clock.elapsed();
         if (this.#lastMs !== undefined) this.record(nanoseconds(nowMs - this.#lastMs));
         this.#lastMs = nowMs;
-      };
+      }
     },
     SlidingWindowHistogram: function refuse() {
       unsupported(

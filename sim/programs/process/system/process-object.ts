@@ -68,7 +68,8 @@ export function completeProcess(process: Untyped, parts: ProcessParts): void {
   const { emitWarning, onWarning } = library.require('internal/process/warning');
   Object.assign(process, perThread.wrapProcessMethods(methods), {
     ...{ getuid, geteuid, getgid, getegid, getgroups, emitWarning },
-    ...(perThread.ref !== undefined && { ref: perThread.ref, unref: perThread.unref }),
+    ref: perThread.ref,
+    unref: perThread.unref,
     hrtime: Object.assign(perThread.hrtime, { bigint: perThread.hrtimeBigInt }),
     uptime: () => loop.clock.elapsed() / 1000,
     constrainedMemory: () => memoryBytes.total,
@@ -92,18 +93,12 @@ export function completeProcess(process: Untyped, parts: ProcessParts): void {
   // This module of Node adds `abort`, `umask`, `cwd`, `chdir`, `setuid` and the like.
   library.require('internal/bootstrap/switches/does_own_process_state');
   process.on('warning', onWarning);
-  if (perThread.assert !== undefined && 'assert' in realProcess) {
-    const text = 'process.assert() is deprecated. Please use the `assert` module instead.';
-    process.assert = library.require('internal/util').deprecate(perThread.assert, text, 'DEP0100');
-  }
   defineLazy(process, 'report', () => createReport(process, library));
   defineLazy(process, 'features', () => ({ ...realProcess.features }));
   defineLazy(process, 'allowedNodeEnvironmentFlags', () => realProcess.allowedNodeEnvironmentFlags);
-  if ('finalization' in realProcess) {
-    defineLazy(process, 'finalization', () =>
-      library.require('internal/process/finalization').createFinalization(),
-    );
-  }
+  defineLazy(process, 'finalization', () =>
+    library.require('internal/process/finalization').createFinalization(),
+  );
 }
 
 const refusals = Object.fromEntries(

@@ -17,7 +17,7 @@ export class Tasks {
   readonly #run: SharedRunState;
   readonly #progress = new EventProgress();
   #queries = 0;
-  /** Before Node 24, the async context slows down every promise. So it is kept only once it is needed, and only during quanta. */
+  /** Noting causes slows down every promise. So tasks are followed only once that is needed, and only during quanta. */
   #state: 'unused' | 'active' | 'suspended' = 'unused';
 
   constructor(run: SharedRunState) {
@@ -117,8 +117,6 @@ export class Tasks {
 
   #activate(): void {
     this.#state = 'active';
-    // Using the storage enables it.
-    origins.run(this.background, () => {});
     if (this.#notesCallers && this.#run.stacks.coversPromises) causesHook.enable();
     afterQuantum(() => {
       this.#state = 'suspended';

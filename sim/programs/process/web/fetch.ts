@@ -5,7 +5,7 @@ import type { NodeLibrary } from '../node-library.ts';
 
 const undici = 'internal/deps/undici/undici';
 
-/** The classes of undici that become globals, as far as this version of Node has them. */
+/** The classes of undici that become globals. Node only has `EventSource` with a flag. */
 const classes = [
   'FormData',
   'Headers',
@@ -44,10 +44,8 @@ export function addFetch(library: NodeLibrary): object {
     const get = () => library.require(undici)[name];
     Object.defineProperty(globals, name, { get, enumerable: true, configurable: true });
   }
-  if (classes.includes('WebSocket')) {
-    const get = () => messageEventOf(library);
-    Object.defineProperty(globals, 'MessageEvent', { get, enumerable: true, configurable: true });
-  }
+  const get = () => messageEventOf(library);
+  Object.defineProperty(globals, 'MessageEvent', { get, enumerable: true, configurable: true });
   return globals;
 }
 

@@ -53,7 +53,7 @@ function watchBody(request: http.IncomingMessage): Pick<Answered, 'body'> {
   return seen;
 }
 
-/** Node 26 has moved the parts of `http`. */
+/** Later releases of Node 26 have moved the parts of `http`. */
 const idOf = (part: string): string =>
   nodeInternals().binding('builtins').builtinIds.includes(`internal/http/${part}`)
     ? `internal/http/${part}`

@@ -78,7 +78,7 @@ export class TlsLink {
     return Buffer.concat(records);
   }
 
-  /** Later versions of Node would make this call from the real event loop. */
+  /** Later releases of Node 26 would make this call from the real event loop. */
   #ask(hello: Hello): void {
     const callback = this.questions.has('onclienthello') ? 'onclienthello' : 'oncertcb';
     this.questions.delete(callback);

@@ -64,7 +64,7 @@ function createWrap(system: SocketProcess): object {
       if (this.onclienthello !== undefined) links.get(this)!.questions.add('onclienthello');
     }
 
-    /** The program has looked for a session. Later versions of Node call `clientHelloDone` instead. */
+    /** The program has looked for a session. Later releases of Node 26 call `clientHelloDone` instead. */
     endParser(): void {
       (super.clientHelloDone ?? super.endParser).call(this);
       links.get(this)!.release();

@@ -172,7 +172,7 @@ export class Http2Stream {
     return 0;
   }
 
-  /** Later versions of Node count unread data towards `maxSessionMemory`, which is not simulated. */
+  /** Later releases of Node 26 count unread data towards `maxSessionMemory`, which is not simulated. */
   consumeInbound(): void {}
 
   /** Returns 1, which tells Node that the shutdown has finished at once. */
@@ -183,7 +183,7 @@ export class Http2Stream {
     return 1;
   }
 
-  /** Later versions of Node pass no request, and expect one back. */
+  /** Later releases of Node 26 pass no request, and expect one back. */
   writeBuffer(request: WriteRequest | null, bytes: Uint8Array): TransportStatus | WriteRequest {
     const { streamBaseState, kBytesWritten, kLastWriteWasAsync, kLastWriteErr } = streamBinding();
     const isAccepted = this.isWritable && !this.isDestroyed;

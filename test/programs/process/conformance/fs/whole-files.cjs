@@ -1,4 +1,4 @@
-// What Node 26 does natively: whole files, whole trees, and temporary files.
+// What Node does natively: whole files, whole trees, and temporary files.
 const fs = require('node:fs');
 const { promisify } = require('node:util');
 
