@@ -2,16 +2,18 @@
 #
 #   docker build -t skerry node_modules/skerry/container
 #   docker run --rm -it -v "${PWD}:/work" skerry
-ARG NODE_VERSION=26
-FROM node:${NODE_VERSION}-bookworm-slim
-
+#
 # skerry compiles a small C library for the servers. g++, make and Python build the native addons of a project.
+FROM gcc:16-trixie
+COPY --from=python:3.15-slim-trixie /usr/local /usr/local
+COPY --from=node:26-trixie-slim /usr/local /usr/local
+RUN ldconfig && useradd --create-home --uid 1000 node
+
 RUN apt-get update \
-  && DEBIAN_FRONTEND=noninteractive apt-get install -y --no-install-recommends \
-    postgresql redis-server gcc libc6-dev g++ make python3 git ca-certificates \
+  && DEBIAN_FRONTEND=noninteractive apt-get install -y --no-install-recommends postgresql redis-server \
   && rm -rf /var/lib/apt/lists/*
-# pnpm switches to the version that a project asks for. --force replaces the Yarn that some Node images have.
-RUN npm install --global --force pnpm@10 yarn@1
+# pnpm switches to the version that a project asks for. --force replaces the links to Yarn that some Node images have.
+RUN npm install --global --force --allow-scripts=pnpm pnpm@12 yarn@1
 
 COPY entrypoint.sh /usr/local/bin/skerry-container
 # A checkout on Windows may have changed the script's line endings.

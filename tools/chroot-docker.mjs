@@ -4,7 +4,7 @@
  *   node tools/chroot-docker.mjs ROOT build CONTEXT
  *   node tools/chroot-docker.mjs ROOT run PROJECT VOLUME [COMMAND…]
  *
- * In place of the base image, ROOT gets a minimal Debian, the running Node with its npm, and the account `node`.
+ * In place of the images that it names, ROOT gets a minimal Debian with its own compilers and Python, and the running Node with its npm.
  */
 import { execFileSync, spawnSync } from 'node:child_process';
 import { cpSync, existsSync, mkdirSync, readFileSync, realpathSync, writeFileSync } from 'node:fs';
@@ -24,12 +24,13 @@ function build(context) {
   const text = readFileSync(join(context, 'Dockerfile'), 'utf8').replaceAll('\\\n', '');
   for (const [, name, value] of text.matchAll(/^([A-Z]+) (.*)/gm)) {
     const words = value.split(' ');
-    if (name === 'FROM') createBase(image, /-(\w+)-slim$/.exec(value)[1]);
+    if (name === 'FROM') createBase(image, /-(\w+)$/.exec(value)[1]);
     else if (name === 'RUN') enter(image, ['sh', '-c', value]);
+    else if (value.startsWith('--from=')) continue;
     else if (name === 'COPY') cpSync(join(context, words[0]), join(root, words[1]));
     else if (name === 'ENV')
       Object.assign(image.env, Object.fromEntries(words.map((word) => word.split('='))));
-    else if (['ARG', 'VOLUME', 'WORKDIR', 'ENTRYPOINT', 'CMD'].includes(name)) image[name] = value;
+    else if (['VOLUME', 'WORKDIR', 'ENTRYPOINT', 'CMD'].includes(name)) image[name] = value;
     else throw new Error(`${name} is not implemented`);
   }
   writeFileSync(imageFile, JSON.stringify(image));
@@ -49,7 +50,10 @@ function createBase(image, release) {
   writeFileSync(join(root, 'usr/sbin/policy-rc.d'), '#!/bin/sh\nexit 101\n', { mode: 0o755 });
   for (const name of ['npm', 'npx'])
     enter(image, ['ln', '-sf', `../lib/node_modules/npm/bin/${name}-cli.js`, `/usr/local/bin/${name}`]);
-  enter(image, ['sh', '-c', 'id node >/dev/null 2>&1 || useradd --create-home --uid 1000 node']);
+  const tools = 'gcc g++ libc6-dev make python3 git ca-certificates';
+  enter(image, ['sh', '-c', `apt-get update && apt-get install -y --no-install-recommends ${tools}`]);
+  // The Dockerfile adds this account, which an earlier build has left behind.
+  enter(image, ['sh', '-c', '! id node >/dev/null 2>&1 || userdel node']);
 }
 
 function run(project, volume, ...command) {

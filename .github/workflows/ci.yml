@@ -19,13 +19,11 @@ jobs:
     timeout-minutes: 75
     # The script expects root on Debian, and the tests in which `init` watches a command create namespaces and mounts.
     container:
-      image: node:26-bookworm
+      image: gcc:16-trixie
       options: --privileged --init --shm-size 2g
     steps:
-      - uses: actions/checkout@v4
-      - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
-      - uses: actions/setup-go@v5
-        with: { go-version: '1.27', cache: false }
+      - uses: actions/checkout@v7
+      - uses: ./.github/actions/toolchains
       - run: .ci/run
 
   smoke:
@@ -37,8 +35,8 @@ jobs:
     runs-on: ${{ matrix.os }}
     timeout-minutes: 30
     steps:
-      - uses: actions/checkout@v4
-      - uses: actions/setup-node@v4
+      - uses: actions/checkout@v7
+      - uses: actions/setup-node@v7
         with:
           node-version: 26
       - run: npm ci

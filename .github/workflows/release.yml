@@ -15,7 +15,7 @@ jobs:
     outputs:
       names: ${{ steps.list.outputs.names }}
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v7
       - id: list
         run: echo "names=$(.ci/release --list | jq --compact-output --raw-input --null-input '[inputs]')" >>"$GITHUB_OUTPUT"
 
@@ -30,12 +30,12 @@ jobs:
     timeout-minutes: 60
     # The script expects root on Debian.
     container:
-      image: node:26-bookworm
+      image: gcc:16-trixie
       options: --privileged --init --shm-size 2g
     steps:
-      - uses: actions/checkout@v4
-      - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
-      - uses: mamba-org/setup-micromamba@v2
+      - uses: actions/checkout@v7
+      - uses: ./.github/actions/toolchains
+      - uses: mamba-org/setup-micromamba@v3
         with:
           init-shell: none
       - run: .ci/release ${{ matrix.part }}
@@ -45,13 +45,14 @@ jobs:
     runs-on: ubuntu-latest
     timeout-minutes: 300
     container:
-      image: node:26-bookworm
+      image: gcc:16-trixie
       options: --privileged --init --shm-size 2g
     defaults:
       run:
         shell: bash
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v7
+      - uses: ./.github/actions/toolchains
       - name: Install servers and packages
         run: source .ci/steps.sh && install_from_debian && install_from_npm
       - name: Choose seeds that no earlier night has tried
@@ -60,7 +61,7 @@ jobs:
         run: npm run verdicts -- --hammer "$FIRST..$((FIRST + 59))" --out .skerry/hammer
       - name: Measure the rates
         run: npm run verdicts -- "$FIRST..$((FIRST + 299))" --jobs "$(nproc)" --reduce --out .skerry/verdicts
-      - uses: actions/upload-artifact@v4
+      - uses: actions/upload-artifact@v7
         if: ${{ !cancelled() }}
         with:
           name: wrong-verdicts

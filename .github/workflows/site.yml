@@ -10,25 +10,26 @@ concurrency: pages
 jobs:
   build:
     runs-on: ubuntu-latest
+    container: gcc:16-trixie
     timeout-minutes: 20
     permissions:
       contents: read
       pages: read
     steps:
-      - uses: actions/checkout@v5
-      - uses: actions/setup-node@v5
+      - uses: actions/checkout@v7
+      - uses: actions/setup-node@v7
         with:
           node-version: 26
       - id: pages
-        uses: actions/configure-pages@v5
+        uses: actions/configure-pages@v6
       - name: Install what the sample reports need
-        run: sudo apt-get update && sudo apt-get install -y postgresql gcc libc6-dev
+        run: apt-get update && apt-get install -y postgresql
       - run: npm ci
       - run: npm run site
         env:
           SITE_BASE: ${{ steps.pages.outputs.base_path }}
           SITE_REPOSITORY: ${{ github.server_url }}/${{ github.repository }}
-      - uses: actions/upload-pages-artifact@v4
+      - uses: actions/upload-pages-artifact@v5
         with:
           path: tools/site/dist
 
@@ -43,4 +44,4 @@ jobs:
       url: ${{ steps.publish.outputs.page_url }}
     steps:
       - id: publish
-        uses: actions/deploy-pages@v4
+        uses: actions/deploy-pages@v5

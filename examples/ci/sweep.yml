@@ -9,43 +9,45 @@ env:
 jobs:
   run:
     runs-on: ubuntu-latest
+    container: gcc:16-trixie # skerry compiles a small library for the database servers
     strategy:
       fail-fast: false
       matrix: { shard: [1, 2, 3, 4, 5, 6, 7, 8] }
     steps:
-      - uses: actions/checkout@v4
-      - uses: actions/setup-node@v4
+      - uses: actions/checkout@v7
+      - uses: actions/setup-node@v7
         with: { node-version: 26, cache: npm }
-      - name: Install Postgres, Redis and a C compiler
-        run: sudo apt-get update && sudo apt-get install -y postgresql redis-server gcc libc6-dev
+      - name: Install Postgres and Redis
+        run: apt-get update && apt-get install -y postgresql redis-server
       - run: npm ci
       # Replace "scenarios" with your scenario file or folder, such as skerry.yaml.
       - run: >
           npx skerry run scenarios --seeds ${{ github.run_number }}00000..${{ github.run_number }}99999
           --shard ${{ matrix.shard }}/8 --budget 5h --reporter default --reporter json:report-${{ matrix.shard }}.json
         continue-on-error: true # The merge job decides whether the sweep passes.
-      - uses: actions/upload-artifact@v4
+      - uses: actions/upload-artifact@v7
         with: { name: 'report-${{ matrix.shard }}', path: report-*.json }
   merge:
     needs: run
     if: always()
     runs-on: ubuntu-latest
+    container: gcc:16-trixie # skerry compiles a small library for the database servers
     steps:
-      - uses: actions/checkout@v4
-      - uses: actions/setup-node@v4
+      - uses: actions/checkout@v7
+      - uses: actions/setup-node@v7
         with: { node-version: 26, cache: npm }
-      - name: Install Postgres, Redis and a C compiler
-        run: sudo apt-get update && sudo apt-get install -y postgresql redis-server gcc libc6-dev
+      - name: Install Postgres and Redis
+        run: apt-get update && apt-get install -y postgresql redis-server
       - run: npm ci
-      - uses: actions/download-artifact@v4
+      - uses: actions/download-artifact@v8
         with: { pattern: report-*, merge-multiple: true, path: reports }
       - run: >
           npx skerry merge reports/*.json --reporter default --reporter github --reporter html:sweep.html
           --reporter json:sweep.json --reporter "markdown:$GITHUB_STEP_SUMMARY"
-      - uses: actions/upload-artifact@v4
+      - uses: actions/upload-artifact@v7
         if: always()
         with: { name: sweep, path: "sweep.*\n.skerry/failures", include-hidden-files: true }
-      - uses: actions/github-script@v7
+      - uses: actions/github-script@v9
         if: always()
         with:
           script: |
