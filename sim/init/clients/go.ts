@@ -92,7 +92,7 @@ function dispatchOf({ type }: ClientRequest): string {
 \treturn skerryLine{${fields.join(', ')}}
 }
 
-func (call *skerryCall) perform(ctx context.Context, address string) (interface{}, error) {
+func (call *skerryCall) perform(ctx context.Context, address string) (any, error) {
 \tswitch call.Call {
 ${functions.map(caseOf).join('\n')}
 \t}

@@ -129,7 +129,8 @@ export const owners = {
     name: 'Go',
     language: 'go',
     tool: 'go',
-    project: { 'go.mod': 'module store\n\ngo 1.27\n' },
+    // The runtime chooses its own version of the language, whatever that of the module is.
+    project: { 'go.mod': 'module store\n\ngo 1.16\n' },
     bodies: {
       put: 'return ask(ctx, address, nil, "put", key, value)',
       get: 'err = ask(ctx, address, &value, "get", key); return value, value != "", err',

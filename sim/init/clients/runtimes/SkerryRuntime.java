@@ -52,7 +52,7 @@ class SkerryRuntime {
         /** A string or a number in a body of JSON, as text. Null if there is none. The path has a name for each level. */
         String field(String... path) throws IOException {
             Object value = new JsonReader(body).value();
-            for (String name : path) value = value instanceof Map ? ((Map<?, ?>) value).get(name) : null;
+            for (String name : path) value = value instanceof Map<?, ?> map ? map.get(name) : null;
             return value == null ? null : value.toString();
         }
 
@@ -87,7 +87,7 @@ class SkerryRuntime {
                 copy(input, length, bytes);
                 lineOf(input);
             }
-            response.body = bytes.toString("UTF-8");
+            response.body = bytes.toString(UTF_8);
             return response;
         }
     }
@@ -118,7 +118,7 @@ class SkerryRuntime {
         int next;
         while ((next = input.read()) >= 0 && next != '\n') if (next != '\r') line.write(next);
         if (next < 0 && line.size() == 0) throw new EOFException("the connection was closed without a reply");
-        return line.toString("UTF-8");
+        return line.toString(UTF_8);
     }
 
     /** A length of -1 means all that is left. */
@@ -181,15 +181,15 @@ class SkerryRuntime {
     }
 
     private static String json(Object value) {
-        if (value instanceof Object[]) return json(Arrays.asList((Object[]) value));
-        if (value instanceof List) {
+        if (value instanceof Object[] array) return json(Arrays.asList(array));
+        if (value instanceof List<?> elements) {
             StringJoiner list = new StringJoiner(",", "[", "]");
-            for (Object element : (List<?>) value) list.add(json(element));
+            for (Object element : elements) list.add(json(element));
             return list.toString();
         }
-        if (!(value instanceof String)) return String.valueOf(value);
+        if (!(value instanceof String text)) return String.valueOf(value);
         StringBuilder string = new StringBuilder("\"");
-        for (char next : ((String) value).toCharArray()) {
+        for (char next : text.toCharArray()) {
             if (next >= ' ' && next <= '~' && next != '"' && next != '\\') string.append(next);
             else string.append("\\u").append(Integer.toHexString(0x10000 + next).substring(1));
         }

@@ -1,3 +1,5 @@
+//go:build go1.27
+
 // Written by skerry init, and not meant to be edited. It reads calls from skerry, hands them to the functions in calls.go,
 // and prints their outcomes. docs/reference/clients.md in the package skerry describes these lines.
 package main
@@ -11,10 +13,11 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"maps"
 	"net"
 	"net/http"
 	"os"
-	"sort"
+	"slices"
 	"strings"
 	"sync"
 )
@@ -68,10 +71,7 @@ func sendLine(ctx context.Context, address, line string) (string, error) {
 	if err != nil {
 		return "", err
 	}
-	go func() {
-		<-ctx.Done()
-		connection.Close()
-	}()
+	context.AfterFunc(ctx, func() { connection.Close() })
 	if _, err := io.WriteString(connection, line+"\n"); err != nil {
 		return "", err
 	}
@@ -84,7 +84,7 @@ func sendLine(ctx context.Context, address, line string) (string, error) {
 
 // The names below begin with "skerry", so that they do not collide with those in calls.go.
 
-type skerryLine map[string]interface{}
+type skerryLine map[string]any
 
 type skerryCall struct {
 	ID, Of       int
@@ -120,8 +120,8 @@ func (call *skerryCall) number(field string) int64 {
 }
 
 func (call *skerryCall) steps() (steps []Step) {
-	for _, step := range call.fields["steps"].([]interface{}) {
-		pair := step.([]interface{})
+	for _, step := range call.fields["steps"].([]any) {
+		pair := step.([]any)
 		item, _ := pair[1].(json.Number).Int64()
 		steps = append(steps, Step{fmt.Sprint(pair[0]), item})
 	}
@@ -130,18 +130,18 @@ func (call *skerryCall) steps() (steps []Step) {
 
 func (call *skerryCall) lost() { skerryLine{"skerry": "lost", "id": call.ID}.say() }
 
-func (call *skerryCall) optional(value string, isFound bool, err error) (interface{}, error) {
+func (call *skerryCall) optional(value string, isFound bool, err error) (any, error) {
 	if !isFound {
 		return nil, err
 	}
 	return value, err
 }
 
-func (call *skerryCall) list(numbers []int64, err error) (interface{}, error) {
+func (call *skerryCall) list(numbers []int64, err error) (any, error) {
 	return append([]int64{}, numbers...), err
 }
 
-func (call *skerryCall) grant(lock *Lock, err error) (interface{}, error) {
+func (call *skerryCall) grant(lock *Lock, err error) (any, error) {
 	if lock == nil || err != nil {
 		return false, err
 	}
@@ -153,7 +153,7 @@ func (call *skerryCall) grant(lock *Lock, err error) (interface{}, error) {
 }
 
 // result performs a call. A transaction keeps its writes until it commits.
-func (call *skerryCall) result(ctx context.Context) (interface{}, error) {
+func (call *skerryCall) result(ctx context.Context) (any, error) {
 	if transaction, isKnown := skerryTransactions.Load(call.Of); isKnown {
 		call.transaction = transaction.(*skerryTransaction)
 	}
@@ -198,12 +198,8 @@ func skerrySayReady() {
 		}
 	}
 	ready["skerry"] = "ready"
-	var servers []string
-	for server := range addresses {
-		servers = append(servers, server)
-	}
-	if sort.Strings(servers); len(servers) > 0 {
-		ready["servers"] = servers
+	if len(addresses) > 0 {
+		ready["servers"] = slices.Sorted(maps.Keys(addresses))
 	}
 	ready.say()
 }
