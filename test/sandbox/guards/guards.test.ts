@@ -9,7 +9,6 @@ import {
   NondeterminismError,
   type NondeterminismReport,
 } from '../../../sim/sandbox/guards/nondeterminism.ts';
-import type { Untyped } from '../../../sim/sandbox/modules/node-internals.ts';
 
 const all: HeldGuards[] = [];
 afterEach(() => {
@@ -66,8 +65,8 @@ const sources: [what: string, task: () => unknown][] = [
   ['timers.promises.setTimeout', () => delay(1)],
 ];
 
-const { Now } = (globalThis as Untyped).Temporal;
-for (const name of Object.getOwnPropertyNames(Now)) sources.push([`Temporal.Now.${name}`, () => Now[name]()]);
+for (const name of Object.getOwnPropertyNames(Temporal.Now))
+  sources.push([`Temporal.Now.${name}`, () => Reflect.get(Temporal.Now, name)()]);
 
 test.each(sources)('%s is out of bounds in a quantum, and nowhere else', (what, task) => {
   const { guards, reports } = held();

@@ -19,6 +19,8 @@ import type { Untyped } from '../../../sim/sandbox/modules/node-internals.ts';
 import { calm, failure, Lab, passes } from './lab.ts';
 
 const { WebAssembly } = globalThis as Untyped;
+/** The types of Node lack these. */
+const rateLimits: Record<'debounce' | 'throttle', Untyped> = util as Untyped;
 const emptyModule = Uint8Array.of(0, 97, 115, 109, 1, 0, 0, 0);
 const thisFile = new URL(import.meta.url);
 
@@ -102,7 +104,7 @@ test.each<[string, () => unknown, unknown]>([
   [
     'util.debounce',
     () => {
-      const debounced = util.debounce((value: number) => value, 60_000);
+      const debounced = rateLimits.debounce((value: number) => value, 60_000);
       return Promise.all([debounced(1), debounced(2)]);
     },
     [2, 2],
@@ -110,8 +112,10 @@ test.each<[string, () => unknown, unknown]>([
   [
     'util.throttle',
     async () => {
-      const [from, throttled] = [Date.now(), util.throttle(() => Date.now(), 1, 60_000)];
-      return (await Promise.all([throttled(), throttled()])).map((at) => Math.round((at - from) / 1000));
+      const [from, throttled] = [Date.now(), rateLimits.throttle(() => Date.now(), 1, 60_000)];
+      return (await Promise.all([throttled(), throttled()])).map((at: number) =>
+        Math.round((at - from) / 1000),
+      );
     },
     [0, 60],
   ],
@@ -204,7 +208,7 @@ test('each machine has locks of its own', async () => {
 
 test('a debounced function that is older than the run is refused', async () => {
   const uninstall = installWrappers();
-  const debounced = util.debounce(() => {}, 1);
+  const debounced = rateLimits.debounce(() => {}, 1);
   const { message } = await failure(calm, onMachine(debounced)).finally(uninstall);
   expect(message).toMatch(/cannot use util.debounce\(\).*in its closure/s);
 });
