@@ -36,15 +36,10 @@ export class Code {
 }
 
 function treeOf(file: string, sources: SourceFiles): AnyNode {
-  const options = {
-    ecmaVersion: 'latest',
-    allowReturnOutsideFunction: true,
-    allowAwaitOutsideFunction: true,
-    allowImportExportEverywhere: true,
-  } as const;
+  const options = { ecmaVersion: 'latest' } as const;
   try {
     const { code, interface: ofModule } = sources.get(file);
-    return parse(code, { ...options, sourceType: ofModule === undefined ? 'script' : 'module' });
+    return parse(code, { ...options, sourceType: ofModule === undefined ? 'commonjs' : 'module' });
   } catch {
     // Syntax errors are reported when the program is loaded.
     return parse('', options);

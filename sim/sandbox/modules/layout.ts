@@ -46,16 +46,18 @@ const isTemplate = (token: Token | undefined): boolean =>
   token?.type === tokTypes.template || token?.type === tokTypes.invalidTemplate;
 
 function tokensOf(code: string): Token[] {
-  const onToken: Token[] = [];
-  parse(code, {
-    ecmaVersion: 'latest',
-    allowImportExportEverywhere: true,
-    allowAwaitOutsideFunction: true,
-    allowReturnOutsideFunction: true,
-    locations: true,
-    onToken,
-  });
-  return onToken;
+  const parsedAs = (sourceType: 'module' | 'commonjs') => {
+    const onToken: Token[] = [];
+    const leniency = { allowImportExportEverywhere: true, allowReturnOutsideFunction: true };
+    parse(code, { ...leniency, ecmaVersion: 'latest', sourceType, locations: true, onToken });
+    return onToken;
+  };
+  try {
+    return parsedAs('module');
+  } catch {
+    // Only CommonJS may have code that is not strict.
+    return parsedAs('commonjs');
+  }
 }
 
 /** The original places of as many tokens as can keep their order (a longest increasing subsequence), by their index. */

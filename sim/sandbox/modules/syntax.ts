@@ -85,15 +85,17 @@ export function translate(code: string, file: string, format: 'commonjs' | 'modu
     const {
       left,
       argument,
+      kind,
       await: isAwaited,
-    } = node as { left?: AnyNode; argument?: AnyNode; await?: boolean };
+    } = node as { left?: AnyNode; argument?: AnyNode; kind?: string; await?: boolean };
     const isNested = () => ancestors.some(({ type }) => /Function|PropertyDefinition/.test(type));
-    if (node.type === 'AwaitExpression' || isAwaited === true) moduleInterface.awaits ||= !isNested();
+    if (node.type === 'AwaitExpression' || kind === 'await using' || isAwaited === true)
+      moduleInterface.awaits ||= !isNested();
     if (/^(Assignment|Update)Expression|^For(In|Of)/.test(node.type) && isNested()) {
       for (const name of variablesIn(left ?? argument)) assigned.add(name);
     }
   });
-  if (program.sourceType === 'script') return { body: edited(code, edits) };
+  if (program.sourceType !== 'module') return { body: edited(code, edits) };
   for (const statement of program.body) edits.push(...declare(statement, moduleInterface, code));
   const imports = new Map(moduleInterface.imports);
   const exports = moduleInterface.exports.filter(([, local]) => !imports.has(local));
@@ -108,8 +110,7 @@ function parsed(code: string, file: string, format: 'commonjs' | 'module' | 'eit
   const errors: (SyntaxError & { pos: number })[] = [];
   for (const isModule of { commonjs: [false], module: [true], either: [false, true] }[format]) {
     try {
-      const sourceType = isModule ? 'module' : 'script';
-      return parse(code, { ecmaVersion: 'latest', sourceType, allowReturnOutsideFunction: !isModule });
+      return parse(code, { ecmaVersion: 'latest', sourceType: isModule ? 'module' : 'commonjs' });
     } catch (error) {
       errors.push(error as (typeof errors)[number]);
     }

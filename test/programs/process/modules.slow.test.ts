@@ -366,14 +366,14 @@ test('a program sees the source of its functions as it was written', async () =>
   expect(await printedBy(join(folder, 'main.mjs'))).toEqual(await printedByNode(join(folder, 'main.mjs')));
 });
 
-test('TypeScript may declare resources with using, also at the top of a module', async () => {
-  const main = `const resource = (name: string) => ({ [Symbol.dispose]: () => console.log(name) });
-    using outer = resource('outer');
-    { await using inner = resource('inner'); }
-    export const last: void = console.log('body');`;
-  expect(await printedBy(join(projectOf({ 'main.mts': main }), 'main.mts'))).toEqual([
-    'inner',
-    'body',
-    'outer',
-  ]);
+test.each([
+  ['main.mts', 'await using'],
+  ['main.mjs', 'await using'],
+  ['main.cts', 'using'],
+  ['main.cjs', 'using'],
+])('%s may begin with %s', async (file, keyword) => {
+  const main = `${keyword} resource = { [Symbol.dispose]: () => console.log('disposed') };
+    console.log('body');
+    if (typeof resource !== 'object') import('node:os');`;
+  expect(await printedBy(join(projectOf({ [file]: main }), file))).toEqual(['body', 'disposed']);
 });

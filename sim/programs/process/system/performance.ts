@@ -35,11 +35,12 @@ function createBinding(loop: EventLoop, originMs: number): object {
     Histogram: class extends real.Histogram {
       #lastMs: number | undefined;
 
-      recordDelta(): void {
+      // Node defines the native method on the instance, where it would hide a method of this class.
+      readonly recordDelta = (): void => {
         const nowMs = clock.elapsed();
         if (this.#lastMs !== undefined) this.record(nanoseconds(nowMs - this.#lastMs));
         this.#lastMs = nowMs;
-      }
+      };
     },
     SlidingWindowHistogram: function refuse() {
       unsupported(

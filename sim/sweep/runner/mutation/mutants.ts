@@ -48,8 +48,7 @@ export async function plantMutants(
   const placeOf = ({ start, end }: CodeSpan) => place(start, code.slice(start, end));
   const program = parse(code, {
     ecmaVersion: 'latest',
-    sourceType: source.interface ? 'module' : 'script',
-    allowReturnOutsideFunction: true,
+    sourceType: source.interface ? 'module' : 'commonjs',
     preserveParens: true,
   });
   const parts = program.body.map(({ start, end }) => ({ start, end }));
