@@ -2,7 +2,6 @@
  * What a simulated program must not use, and what it uses instead. `guards.ts` enforces these tables, except that a machine
  * which runs a protocol gets the functions in `machine-globals.ts` during its turns.
  */
-import { propertiesOf } from '../../check/plain.ts';
 import { isMachineTimer } from './machine-globals.ts';
 
 export interface Forbidden {
@@ -70,7 +69,10 @@ export const globals: Readonly<Record<string, Forbidden>> = {
   'AbortSignal.timeout': { instead: outsideTurn },
   'Atomics.wait': { instead: timer },
   'Atomics.waitAsync': { instead: timer },
-  File: { instead: outsideTurn, when: ([, , options]) => propertiesOf(options).lastModified === undefined },
+  File: {
+    instead: outsideTurn,
+    when: ([, , options]) => (options as { lastModified?: number } | undefined)?.lastModified === undefined,
+  },
   'URL.createObjectURL': { instead: 'its result is random; pass the Blob itself' },
   'navigator.hardwareConcurrency': { instead: machine },
   'Math.random': { instead: outsideTurn },

@@ -3,14 +3,14 @@ import { unguarded } from '../../../sandbox/guards/guards.ts';
 import { mainProcess } from '../../../sandbox/guards/main-realm.ts';
 import type { Untyped } from '../../../sandbox/modules/node-internals.ts';
 import { derive, NodeLibrary } from '../../process/node-library.ts';
-import { type LockClient, LockTable, locksPart } from '../../process/threads/locks.ts';
+import { type LockClient, locksPart, WebLocks } from '../../process/threads/locks.ts';
 import type { CallingMachine, Replacements } from './caller.ts';
 import { inContext, ofProtocols } from './time.ts';
 
 const libraries = new WeakMap<CallingMachine, NodeLibrary>();
 
 function createLibrary(machine: CallingMachine): NodeLibrary {
-  const client: LockClient = { table: new LockTable(), id: () => machine.host.id, bind: (task) => task };
+  const client: LockClient = { table: new WebLocks(), id: () => machine.host.id, bind: (task) => task };
   const timers = () => ({
     setTimeout: (task: unknown, ms: number) => ofProtocols('setTimeout', machine, inContext(task), ms),
     clearTimeout: (timer: unknown) => ofProtocols('clearTimeout', machine, timer),

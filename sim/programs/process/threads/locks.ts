@@ -9,7 +9,7 @@ type Callback = (lock: { readonly name: string; readonly mode: Mode } | null) =>
 
 /** A thread that asks for locks. */
 export interface LockClient {
-  readonly table: LockTable;
+  readonly table: WebLocks;
   /** As `locks.query` shows it. */
   id(): string;
   /** Returns a function that runs `task` in this thread, whichever thread calls it. */
@@ -27,7 +27,7 @@ interface LockRequest {
 }
 
 /** The locks that the threads of one process share. */
-export class LockTable {
+export class WebLocks {
   readonly held = new Set<LockRequest>();
   /** In the order of their arrival. */
   readonly pending = new Set<LockRequest>();

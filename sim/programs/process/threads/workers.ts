@@ -12,7 +12,7 @@ import { createEnvironment, type ProcessEnvironment } from '../system/environmen
 import type { Ending } from '../system/lifetime.ts';
 import type { Outputs, Thread } from '../system/thread.ts';
 import type { Waiting } from './atomics.ts';
-import { LockTable } from './locks.ts';
+import { WebLocks } from './locks.ts';
 import { closePortsOf, createChannels, createPort, End, endOf, type Parcel, pack, unpack } from './ports.ts';
 
 /** What the threads of a process share. */
@@ -20,7 +20,7 @@ export class Threads implements Waiting {
   readonly waiters: Waiting['waiters'] = new Set();
   readonly workers = new Set<EventLoop>();
   readonly broadcasts = new Map<End, string>();
-  readonly locks = new LockTable();
+  readonly locks = new WebLocks();
   lastId = 0;
 }
 
