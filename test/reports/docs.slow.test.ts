@@ -13,30 +13,20 @@
  * `UPDATE_DOCS=1` writes what the commands print into the pages, to be read in review.
  */
 
-import { spawnSync } from 'node:child_process';
-import {
-  cpSync,
-  mkdirSync,
-  mkdtempSync,
-  readdirSync,
-  readFileSync,
-  symlinkSync,
-  writeFileSync,
-} from 'node:fs';
-import { tmpdir } from 'node:os';
-import { dirname, join } from 'node:path';
+import { cpSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { parse, quote } from 'shell-quote';
+import { quote } from 'shell-quote';
 import { beforeAll, describe, expect, test } from 'vitest';
-import { oneProcessor, skerryIn } from '../cli/skerry.ts';
+import { skerryIn } from '../cli/skerry.ts';
 import { freePorts } from '../contract/node.ts';
 import { docstringExamples } from '../docstrings.ts';
-import { hasPackages, inPackages } from '../packages/installed.ts';
+import { hasPackages } from '../packages/installed.ts';
 import { docsFolders } from '../plugins.ts';
 import { hasServers } from '../programs/databases/servers.ts';
 import { isRelease } from '../release.ts';
-import { v8Flags } from '../v8-flags.ts';
 import { commandsOf, fencesOf, fits, shape, writeFences } from './fences.ts';
+import { argumentsOfRun, install, run, typeErrorsIn, workshop } from './workshop.ts';
 
 const root = fileURLToPath(new URL('../..', import.meta.url));
 const update = process.env.UPDATE_DOCS === '1';
@@ -64,56 +54,6 @@ const notHere = /^npm (ci|install|test)\b|\bnpx jest\b|examples\/nats/;
 const ports = await freePorts(3);
 const elsewhere = (body: string): string =>
   body.replace(/\b700([1-3])\b/g, (_, number: string) => String(ports[Number(number) - 1]));
-
-/** A project with skerry, vitest and fast-check installed. */
-function workshop(): string {
-  const folder = join(mkdtempSync(join(tmpdir(), 'skerry-docs-')), 'try');
-  const modules = join(folder, 'node_modules');
-  mkdirSync(join(modules, '.bin'), { recursive: true });
-  const { bin } = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8'));
-  symlinkSync(join(root, bin.skerry), join(modules, '.bin/skerry'));
-  symlinkSync(join(root, 'node_modules/vitest/vitest.mjs'), join(modules, '.bin/vitest'));
-  symlinkSync(root, join(modules, 'skerry'), 'dir');
-  for (const name of ['fast-check', 'vitest', '@types'])
-    symlinkSync(join(root, 'node_modules', name), join(modules, name), 'dir');
-  for (const name of hasPackages ? ['express', 'pg', 'ioredis', 'jose', 'redlock', 'lru-cache'] : [])
-    symlinkSync(inPackages(`node_modules/${name}`), join(modules, name), 'dir');
-  writeFileSync(join(folder, 'package.json'), '{ "type": "module" }');
-  // Vitest does not transform an installed package, but it takes a linked one for source code.
-  const config = 'export default { test: { server: { deps: { external: [/\\/dist\\/[^/]+\\.js$/] } } } };';
-  writeFileSync(join(folder, '../vitest.config.mjs'), config);
-  return folder;
-}
-
-/** Installs a package that is too large for `scenarios/packages`, beside the project, where Node finds it, too. */
-function install(name: string, folder: string): void {
-  const { status, stderr } = run(`npm install --ignore-scripts --prefix .. ${name}`, folder);
-  expect(status, stderr).toBe(0);
-}
-
-function run(command: string, folder: string, variables: Record<string, string> = {}) {
-  const NODE_OPTIONS = `--require ${JSON.stringify(oneProcessor)}`;
-  const env = {
-    ...process.env,
-    NODE_OPTIONS,
-    NO_COLOR: '1',
-    FORCE_COLOR: undefined,
-    VITEST: undefined,
-    CI: 'true',
-    ...variables,
-  };
-  // npx would take longer to find a program than most of them take to run.
-  const direct = command.replace(/^npx /, `node ${v8Flags.join(' ')} node_modules/.bin/`);
-  return spawnSync('bash', ['-c', direct], { cwd: folder, encoding: 'utf8', env });
-}
-
-/** The arguments of a `skerry run` that only needs files of its page, without what follows for the shell. */
-function argumentsOfRun(line: string): string[] | undefined {
-  if (!line.startsWith('npx skerry run') || /run \S*(\.json|regressions)/.test(line)) return undefined;
-  const words = parse(line);
-  const end = words.findIndex((word) => typeof word !== 'string');
-  return words.slice(2, end < 0 ? undefined : end) as string[];
-}
 
 /**
  * What stays the same if other seeds fail in other ways: verdicts with the names of their scenarios, labels such as `replay:` or the
@@ -270,24 +210,6 @@ describe('the examples of all pages and docstrings', () => {
   });
 
   test('compile, with the TypeScript files of the pages', { timeout: 120_000 }, () => {
-    const options = {
-      compilerOptions: {
-        noEmit: true,
-        strict: true,
-        target: 'ES2022',
-        module: 'NodeNext',
-        skipLibCheck: true,
-        allowImportingTsExtensions: true,
-        preserveSymlinks: true,
-        types: ['node'],
-        typeRoots: [join(root, 'node_modules/@types')],
-      },
-      include: [...folders.values()].map((folder) => join(folder, '*.ts')),
-    };
-    const config = join(dirname([...folders.values()][0]!), 'tsconfig.json');
-    writeFileSync(config, JSON.stringify(options));
-    const compiler = join(root, 'node_modules/@typescript/native/bin/tsc');
-    const { stdout } = spawnSync(process.execPath, [compiler, '-p', config], { encoding: 'utf8' });
-    expect(stdout).toBe('');
+    expect(typeErrorsIn([...folders.values()])).toBe('');
   });
 });
