@@ -34,18 +34,6 @@ test('without requests, the nodes run and nothing is proved', async () => {
   expect(scenarioOf('lin-kv')).toContain('nodes: { node: 2 }');
 });
 
-test('a failure file without arguments for the program still fails in the same way', async () => {
-  await run('-w g-set --node-count 2 --time-limit 2 --seed 1 --no-shrink -- --serve g-set');
-  write('node.cjs', `require(${JSON.stringify(alone)})('g-set');`);
-  const saved = readFileSync(join(folder, '.skerry/failures/maelstrom-node-g-set-1.json'), 'utf8');
-  write(
-    'saved.json',
-    JSON.stringify(JSON.parse(saved), (key, value) => (key === 'args' ? undefined : value)),
-  );
-  const { code, out } = await skerry('replay', 'saved.json', '--no-shrink');
-  expect({ code, out }).toEqual({ code: 1, out: expect.stringContaining('Lost write') });
-});
-
 test.each([
   ['broadcast', '-w broadcast'],
   ['--test-count 0', '--test-count'],

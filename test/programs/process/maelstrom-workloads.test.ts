@@ -136,3 +136,12 @@ test.each([
   expect(outcome.verdict).toBe(verdict);
   if (verdict === 'failed') expect(outcome.violations[0]?.check).toBe('counters-agree');
 });
+
+test('a saved scenario without arguments for the program runs', async () => {
+  await outcomeOf('echo', {});
+  const loading = await loadScenario(join(folder, 'echo.yaml'));
+  if (!loading.ok) throw new Error(JSON.stringify(loading.problems));
+  const { scenario, catalogue } = loading.loaded;
+  const saved = JSON.parse(JSON.stringify(scenario), (key, value) => (key === 'args' ? undefined : value));
+  expect(await runGuarded(saved, '1', catalogue, { record: 'lean' })).toMatchObject({ verdict: 'passed' });
+});
