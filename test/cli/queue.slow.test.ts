@@ -147,6 +147,25 @@ describe.skipIf(!hasRedis)('a queue (skipped without redis-server)', { timeout: 
       });
     });
 
+    test.each([['first.yaml'], ['first.yaml', 'second.yaml']])(
+      'is explained by the command, case %#',
+      async (...files) => {
+        for (const file of files) write(file, scenario('raft', { duration: '100ms', recovery: '1s' }));
+        vi.spyOn(Queue.prototype, 'add').mockRejectedValue(new Error('too large'));
+        const run = skerry('run', ...files, '--seeds', '1', '--queue', url);
+        const closing = new AbortController();
+        const working = workForQueue(url, { jobs: 1, signal: closing.signal, onTask() {}, onFailure() {} });
+        const { code, error } = await run;
+        closing.abort();
+        await working;
+        vi.restoreAllMocks();
+        expect({ code, error }).toEqual({
+          code: 64,
+          error: expect.stringMatching(/^error: a task .* too large$/m),
+        });
+      },
+    );
+
     test('is answered once Redis has room again', async () => {
       const fill = () => {
         redis('config', 'set', 'maxmemory', '1');

@@ -31,6 +31,7 @@ import { runFully } from './one-run.ts';
 import { callingThread } from './perform.ts';
 import { conclusionOf, sweepPlugins } from './plugin.ts';
 import { type CallOff, FailurePreview } from './preview.ts';
+import { RunnerError } from './runner-error.ts';
 import { savedSeedsOf } from './saved-seeds.ts';
 import { type SweepOptions, type SweepResult, sweep } from './sweep.ts';
 import { tryWorkload } from './trial.ts';
@@ -289,6 +290,7 @@ async function sweepScenario(
   const result = await sweeping.catch((error): SweepResult => {
     // The caller can do more with its own error than with a report of it.
     if (plan.pool === callingThread) throw error;
+    if (error instanceof RunnerError) throw error;
     // The other scenarios must still run, and the report must mention this one.
     const abort = {
       cause: 'error',

@@ -6,10 +6,10 @@ import type { Queue } from 'bullmq';
 import { pathsText } from '../../../platform/files-read.ts';
 import { version } from '../../../platform/installation.ts';
 import { relativePath } from '../../../platform/paths.ts';
-import { UsageError } from '../../../platform/usage-error.ts';
 import { stopWaitMs } from '../../../sandbox/threads/workers.ts';
 import type { Loaded } from '../../load/load.ts';
 import type { JobResult } from '../job-data.ts';
+import { RunnerError } from '../runner-error.ts';
 import type { JobBatch, JobRunner } from '../worker-pool.ts';
 import {
   aliveKey,
@@ -55,7 +55,7 @@ export class QueueRunner implements JobRunner {
 
   /**
    * Every job is reported once, even if several workers perform it.
-   * @throws UsageError a task cannot be answered, or Redis refuses to store anything
+   * @throws RunnerError a task cannot be answered, or Redis refuses to store anything
    */
   async run(loaded: Loaded, batch: JobBatch): Promise<'finished' | 'aborted'> {
     const { jobs, signal } = batch;
@@ -168,8 +168,8 @@ function ignoreRefusal(error: unknown): void {
   if (!isRefusal(error)) throw error;
 }
 
-const explained = ({ message }: Error): UsageError =>
-  new UsageError(
+const explained = ({ message }: Error): RunnerError =>
+  new RunnerError(
     `Redis refuses to store the tasks of the sweep: ${message}`,
     'Check that it accepts writes and has memory left (redis-cli info memory), and repeat the command.',
   );
@@ -179,13 +179,13 @@ async function failureIn(
   queue: Queue<QueuedTask>,
   sweep: string,
   unanswered: ReadonlyMap<number, QueuedTask>,
-): Promise<UsageError | undefined> {
+): Promise<RunnerError | undefined> {
   const failed = (await queue.getFailed()).filter((entry) => entry?.data.sweep === sweep);
   await Promise.allSettled(failed.map((entry) => entry.remove()));
   const lost = failed.find(({ data }) => unanswered.has(data.first));
   return (
     lost &&
-    new UsageError(
+    new RunnerError(
       `a task of ${lost.name} failed ${attemptsMax} times: ${lost.failedReason}`,
       'The workers have printed the error of each attempt. Remove its cause, and repeat the command.',
     )
