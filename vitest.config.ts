@@ -51,7 +51,7 @@ class SlowestFirst extends BaseSequencer {
 }
 
 const leftOut = onlyFast
-  ? 'slow tests (npm run test:slow), the architecture (npm run check), further seeds and versions (.ci/release)'
+  ? 'slow tests (npm run test:slow), the architecture (npm run check), further seeds and servers (.ci/release)'
   : undefined;
 
 export default defineConfig({

@@ -31,31 +31,6 @@ step() {
   failed=$((failed + $(count failed)))
 }
 
-# with_node <version> <command…>: the command and all that it starts use this Node, which is downloaded unless this machine has it.
-with_node() {
-  local node
-  if [[ $(node --version) != v$1.* ]]; then
-    node=$(npx -y -p "node@$1" node -p process.execPath) || return
-    local -x PATH=${node%/*}:$PATH
-  fi
-  "${@:2}"
-}
-export -f with_node
-
-# on_node <version> <title> <arguments of vitest…>
-on_node() {
-  step 20 "$2, on Node $1" bash -c 'with_node "$@"' - "$1" node node_modules/vitest/vitest.mjs run "${@:3}"
-}
-
-# readme_on_node <version>
-readme_on_node() {
-  on_node "$1" 'the service in the README' test/reports/docs.slow.test.ts -t 'README.md npx skerry (init|run)$'
-  # If the README changes, the pattern may match nothing, which vitest takes for a pass.
-  [ "$(count passed)" -ne 2 ] || return 0
-  failed=$((failed + 1))
-  echo "== FAILED: two commands of the README must pass on Node $1" | tee -a "$work/failures"
-}
-
 # install_packages <package of Debian…>
 install_packages() {
   local package missing=''
@@ -69,19 +44,13 @@ install_packages() {
 }
 # In CI, a skipped test is a failure, so these install all that any test needs.
 install_from_debian() {
-  install_packages chromium-headless-shell redis-server postgresql gcc g++ libc6-dev iproute2 python3 default-jdk-headless
+  install_packages chromium-headless-shell redis-server postgresql libc6-dev iproute2
 }
 install_from_npm() {
   { npm ci --ignore-scripts --loglevel error --prefix scenarios/packages && npm run generate --prefix scenarios/packages; } &
   npm ci && wait $!
 }
-# install_go <folder> [version]: Debian 12's Go is too old. Without a version, one that this machine has will do.
-install_go() {
-  [[ -z ${2:-} && $(go version 2>/dev/null) =~ go1\.(2[7-9]|[3-9][0-9]) ]] ||
-    micromamba create -y -q -p "$1" --override-channels -c conda-forge "go-nocgo=${2:-1.27}"
-}
-export -f install_packages install_from_debian install_from_npm install_go
-export PATH=$work/go/bin:$PATH
+export -f install_packages install_from_debian install_from_npm
 
 # in_background <name> <minutes> <command…>: starts a command, of which `finish_step <name> <title>` later makes a step.
 declare -A started
