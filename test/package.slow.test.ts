@@ -3,7 +3,7 @@
 import { execFile } from 'node:child_process';
 import { cp, mkdir, mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
-import { delimiter, dirname, join } from 'node:path';
+import { dirname, join, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { publint } from 'publint';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
@@ -19,7 +19,6 @@ const installation = fencesOf(await readFile(join(root, 'docs/guides/installatio
 const work = await mkdtemp(join(tmpdir(), 'skerry-package-'));
 const tarball = join(work, `skerry-${manifest.version}.tgz`);
 const stryker = '@stryker-mutator/instrumenter';
-const oldPeers = { vitest: '3', 'fast-check': '4.0', bullmq: '4', ioredis: '4', [stryker]: '8' };
 const newestPeers = Object.fromEntries(
   Object.keys(manifest.peerDependenciesMeta).map((name) => [name, 'latest']),
 );
@@ -40,8 +39,7 @@ class Project {
     const inherited = Object.entries(process.env).filter(
       ([name]) => !/^(VITEST|FORCE_COLOR|NODE_PATH|npm_config_local_prefix)/.test(name),
     );
-    const PATH = dirname(process.execPath) + delimiter + process.env.PATH;
-    const env = { ...Object.fromEntries(inherited), PATH, NO_COLOR: '1' };
+    const env = { ...Object.fromEntries(inherited), NO_COLOR: '1' };
     return new Promise((resolve) => {
       execFile(
         'bash',
@@ -80,7 +78,7 @@ class Project {
   async typeErrors(files: string, flags: string): Promise<string> {
     const compiler = join(root, 'node_modules/@typescript/native/bin/tsc');
     const types = `--typeRoots ${join(root, 'node_modules/@types')} --types node`;
-    const options = '--noEmit --strict --module NodeNext --target ES2022 --allowImportingTsExtensions';
+    const options = '--noEmit --strict --module NodeNext --target ESNext --allowImportingTsExtensions';
     const { stdout, stderr } = await this.run(`node ${compiler} ${options} ${types} ${flags} ${files}`);
     return stdout + stderr;
   }
@@ -95,6 +93,11 @@ afterAll(() => rm(work, { recursive: true }));
 
 test('the package contains none of the dependencies that are installed for the scenarios', async () => {
   expect(await new Project(work).output(`tar -tzf ${tarball}`)).not.toContain('/node_modules/');
+});
+
+test('the package has no script that a package manager would ask to run', async () => {
+  const { scripts } = JSON.parse(await new Project(work).output(`tar -xOzf ${tarball} package/package.json`));
+  expect(Object.keys(scripts).filter((name) => /^(pre|post)?(install|prepare)$/.test(name))).toEqual([]);
 });
 
 test('publint finds no fault with the package', async () => {
@@ -269,7 +272,7 @@ describe('in an empty project', () => {
       export const rest = { node, raft: raft.options };
     `;
     await project.write('consumer.ts', source);
-    const flags = '--exactOptionalPropertyTypes --lib ES2023,ESNext.Disposable';
+    const flags = '--exactOptionalPropertyTypes';
     expect(await project.typeErrors('consumer.ts', flags)).toBe('');
   });
 
@@ -307,8 +310,8 @@ describe('in an empty project', () => {
   });
 
   test('commands that need another package say what to install', async () => {
-    await expectAdvice(project, mutate, 'not installed', `npm install --save-dev ${stryker}@9`);
-    await expectAdvice(project, queue, 'not installed', 'npm install --save-dev bullmq@6 ioredis@5');
+    await expectAdvice(project, mutate, 'not installed', `npm install --save-dev ${stryker}@10`);
+    await expectAdvice(project, queue, 'not installed', 'npm install --save-dev bullmq@6 ioredis@6');
   });
 });
 
@@ -367,21 +370,7 @@ if (isRelease)
     });
   });
 
-if (isRelease)
-  describe('next to old versions of its peers', () => {
-    const project = new Project(join(work, 'old'));
-    beforeAll(() => project.install(oldPeers), installMs);
-
-    followGuide(project, /\bnpx vitest\b/);
-
-    test('commands that cannot use a version say what to install', async () => {
-      await expectAdvice(project, mutate, '(8.', `npm install --save-dev ${stryker}@9`);
-      await expectAdvice(project, queue, '(4.', 'npm install --save-dev bullmq@6 ioredis@5');
-    });
-  });
-
-// npm would resolve the peers of an optional peer too, and BullMQ asks for a newer redis. So skerry names its peers only in
-// `peerDependenciesMeta`, which npm ignores, and which is enough for pnpm and yarn to link them.
+// npm may resolve the peers of an optional peer too, and BullMQ asks for a newer redis.
 test("npm installs it beside packages that BullMQ's peers conflict with", {
   timeout: installMs,
 }, async () => {
@@ -403,30 +392,44 @@ test("npm installs it beside packages that BullMQ's peers conflict with", {
 const yarnSettings =
   'YARN_NPM_REGISTRY_SERVER=$(npm config get registry) YARN_UNSAFE_HTTP_WHITELIST="*" YARN_NODE_LINKER=node-modules';
 
-describe.each([
-  [
-    'pnpm',
-    `npx -y ${caching} pnpm@10 add -D ${caching} --strict-peer-dependencies --config.hoist=false ${tarball}`,
-  ],
-  ['yarn', `${yarnSettings} npx -y ${caching} -p @yarnpkg/cli-dist@4 yarn add -D skerry@file:${tarball}`],
-])('installed by %s', (manager, command) => {
-  const neighbours: [string, Record<string, string>, string][] = isRelease
-    ? [
-        ['old', oldPeers, '(4.'],
-        ['the newest', newestPeers, 'ECONNREFUSED'],
-      ]
-    : [['old', { 'fast-check': '4.0', bullmq: '4', ioredis: '4' }, '(4.']];
+const managers = {
+  npm: `npx -y ${caching} npm@12`,
+  pnpm: `npx -y ${caching} pnpm@12`,
+  yarn: `${yarnSettings} npx -y ${caching} -p @yarnpkg/cli-dist@4 yarn`,
+};
 
-  test.each(neighbours)(
-    'it runs, and finds %s versions of its peers',
-    { timeout: installMs },
-    async (age, peers, advice) => {
-      const project = new Project(join(work, `${manager} with ${age} peers`));
-      await project.create(peers);
-      await project.output(command);
-      await project.output(`${skerry} init ledger && ${skerry} run ledger.yaml --seeds 2`);
-      await project.output(`node -e "import('skerry/fast-check')"`);
-      await expectAdvice(project, queue, advice);
-    },
-  );
-});
+/** Runs the command of the installation guide that matches, in a project that has the guide's files. */
+async function installAsGuideSays(project: Project, pattern: RegExp, more = ''): Promise<void> {
+  // Only a commit can be cloned, so this installs the latest one.
+  const here = (text: string) =>
+    text.replace('git+https://example.com/skerry.git', `git+file://${resolve(root)}`);
+  const { line, after } = commandsOf(installation).find((each) => pattern.test(each.line))!;
+  writeFences(installation.slice(0, after), project.folder, here);
+  const command = here(line).replace(/^\w+/, (name) => managers[name as keyof typeof managers]);
+  await project.output(`cp ${tarball} . && ${command} ${more}`);
+  await project.output(`${skerry} init ledger && ${skerry} run ledger.yaml --seeds 2`);
+}
+
+test.each([
+  ['npm', /^npm install --save-dev \S+tgz$/, caching],
+  ['pnpm', /^pnpm .*tgz$/, `${caching} --strict-peer-dependencies --config.hoist=false`],
+  ['yarn', /^yarn .*tgz$/, ''],
+])(
+  "%s installs it beside a program's older BullMQ, and it finds its peers",
+  { timeout: installMs },
+  async (name, pattern, flags) => {
+    const project = new Project(join(work, name));
+    await project.create({ 'fast-check': '5', bullmq: '5', ioredis: '5' });
+    await installAsGuideSays(project, pattern, flags);
+    await project.output(`node -e "import('skerry/fast-check')"`);
+    await expectAdvice(project, queue, '(5.', 'bullmq@6 ioredis@6');
+  },
+);
+
+// Each builds skerry, which takes a minute.
+if (isRelease)
+  test.each(['npm', 'pnpm'])('%s installs it from a git URL', { timeout: installMs }, async (name) => {
+    const project = new Project(join(work, `${name}-git`));
+    await project.create({});
+    await installAsGuideSays(project, new RegExp(`^${name} .*git\\+`));
+  });

@@ -48,7 +48,7 @@ const pages = [
  * Commands that need a clean clone, jest or NATS. `.ci/run` runs those that the README begins with, `test/package.slow.test.ts` jest, and
  * `test/programs/go/products.test.ts` NATS.
  */
-const notHere = /^npm (ci|install|test)\b|\bnpx jest\b|examples\/nats/;
+const notHere = /^(npm (ci|install|test)|pnpm|yarn)\b|\bnpx jest\b|examples\/nats/;
 
 /** Replaces the ports in the pages, which may be in use. */
 const ports = await freePorts(3);

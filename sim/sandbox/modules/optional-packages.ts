@@ -1,6 +1,6 @@
 /**
- * Packages that only one command needs, and that the user installs. As peer dependencies they accept every version, so that
- * skerry can be installed next to whatever a project has. The command that needs them checks their versions instead.
+ * Packages that only one command needs, and that the user installs. A program under test may use an older BullMQ or ioredis, so their
+ * ranges as peers are wide, and the command that needs them checks their versions.
  */
 import { existsSync, readFileSync } from 'node:fs';
 import { createRequire } from 'node:module';

@@ -47,7 +47,7 @@ export const replacementsIn = (code: string, parts: readonly CodeSpan[]): Promis
 async function created(code: string, parts: readonly CodeSpan[]): Promise<Replacement[]> {
   const stryker = await importOptional(
     'mutation testing',
-    [{ name: '@stryker-mutator/instrumenter', major: 9 }],
+    [{ name: '@stryker-mutator/instrumenter', major: 10 }],
     () => import('@stryker-mutator/instrumenter'),
   );
   const silent = { debug() {}, info() {}, warn() {}, isDebugEnabled: () => false };

@@ -71,7 +71,7 @@ export async function openRedis(url: string): Promise<RedisAccess> {
     'a queue',
     [
       { name: 'bullmq', major: 6 },
-      { name: 'ioredis', major: 5 },
+      { name: 'ioredis', major: 6 },
     ],
     () => Promise.all([import('bullmq'), import('ioredis')]),
   );
