@@ -191,7 +191,7 @@ async function accept(given: ParsedArgs, context: CommandContext): Promise<ExitC
       findings.push(...(await findingOf(target, given, context)));
     else (/\.json$/i.test(target) ? reports : scenarios).push(target);
   }
-  const results = await mergeReports(reports, acceptedFindings);
+  const { results } = await mergeReports(reports, acceptedFindings);
   const vague = results
     .flatMap((result) => result.findings)
     .find(

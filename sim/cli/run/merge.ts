@@ -41,14 +41,16 @@ async function mergeCommand(given: ParsedArgs, { terminal }: CommandContext): Pr
     );
   }
   const acceptedFindings = await loadAcceptedFindings();
-  const results = await mergeReports(given.positional, acceptedFindings);
+  const { results, writer } = await mergeReports(given.positional, acceptedFindings);
   const output = new ResultPrinter(
     given,
     terminal,
     results.map(({ sweep }) => ({ name: sweep.scenario, file: sweep.file })),
   );
   for (const result of results) {
-    const findings = await Promise.all(result.findings.map((finding) => keptHere(result, finding, terminal)));
+    const findings = await Promise.all(
+      result.findings.map((finding) => keptHere(result, finding, writer, terminal)),
+    );
     output.result({ ...result, findings }, output.hasPage ? await programOf(result) : undefined);
   }
   const wallMs = results.reduce((sum, result) => sum + result.wallMs, 0);
@@ -61,10 +63,14 @@ async function mergeCommand(given: ParsedArgs, { terminal }: CommandContext): Pr
   ]);
 }
 
-/** Saves the failure file again locally, since the original is on the machine that ran the shard. */
+/**
+ * Saves the failure file again locally, since the original is on the machine that ran the shard.
+ * @param writer the version of skerry on that machine
+ */
 async function keptHere(
   { sweep, scenario, origin }: Result,
   finding: ReportedFinding,
+  writer: string,
   terminal: Terminal,
 ): Promise<ReportedFinding> {
   const isRegression = scenario.regression !== undefined;
@@ -83,6 +89,7 @@ async function keptHere(
     const file = await saveFailure(
       { ...source, programHash: program.hash, modules: program.modules },
       finding,
+      { version: writer },
     );
     return { ...finding, file, replay: `skerry replay ${shellWord(file)}` };
   } catch (error) {

@@ -32,7 +32,7 @@ import type { Builds } from '../../sandbox/modules/modules.ts';
 import { writeWithFolder } from '../../sandbox/modules/whole-file.ts';
 
 export interface Failure {
-  /** The version of skerry that wrote the file. */
+  /** The version of skerry that performed the run. */
   readonly version: string;
   /** The version of Node on which it ran: `24.1.0`. */
   readonly node: string;
@@ -267,15 +267,15 @@ export function failurePath(scenario: string, seed: string, variant?: unknown): 
  * @returns `path`
  */
 export async function writeFailure(
-  failure: Omit<Failure, 'version' | 'node'>,
+  failure: Omit<Failure, 'version' | 'node'> & Partial<Pick<Failure, 'version'>>,
   folder = '.',
   path = failurePath(failure.scenario.name, failure.seed),
 ): Promise<string> {
-  const { shrunk, services, ...rest } = failure;
+  const { shrunk, services, version: writer = version(), ...rest } = failure;
   const stored = {
     schema: schemaNumber,
     tool: 'skerry',
-    version: version(),
+    version: writer,
     node: process.versions.node,
     seedsHash: hashOfSeeds(masked({ seed: rest.seed, shrunk: shrunk && { seed: shrunk.seed } })),
     ...masked({ ...rest, ...(shrunk !== undefined && { shrunk: packShrunk(shrunk) }) }),
@@ -386,7 +386,7 @@ const hasShrunkForm = (saved: Failure | undefined, source: FailureSource, { outc
 export async function saveFailure(
   source: FailureSource,
   finding: Finding,
-  { test, file: given }: { readonly test?: Failure['test']; readonly file?: string } = {},
+  { file: given, ...about }: Partial<Pick<Failure, 'test' | 'version'>> & { readonly file?: string } = {},
 ): Promise<string> {
   const { outcome, shrunk } = finding;
   const path = given ?? (await ownFailurePath(source, finding));
@@ -410,7 +410,7 @@ export async function saveFailure(
     fingerprint,
     events,
     ...(shrunk !== undefined && { shrunk: keptOf(shrunk) }),
-    ...(test && { test }),
+    ...about,
     ...(services && { services }),
   };
   return writeFailure(failure, '.', path);

@@ -28,6 +28,7 @@ import { seedsOf } from '../../engine/search/seeds.ts';
 import { hasSingleFaultPhase } from '../../engine/search/single-fault-phase.ts';
 import { hasTimings } from '../../engine/search/timings.ts';
 import { FileLog, pathsText } from '../../platform/files-read.ts';
+import { version } from '../../platform/installation.ts';
 import { fileTrouble, UsageError } from '../../platform/usage-error.ts';
 import type { AcceptedFindings } from '../findings/accepted-findings.ts';
 import { filesOf } from '../findings/failure-file.ts';
@@ -42,15 +43,16 @@ import { SpillFile } from './spill-file.ts';
 export async function mergeReports(
   paths: readonly string[],
   acceptedFindings: AcceptedFindings,
-): Promise<Result[]> {
+): Promise<{ readonly results: Result[]; readonly writer: string }> {
   const merger = new Merger();
-  let catalogue = builtIn;
+  let [catalogue, writer] = [builtIn, version()];
   for (const path of paths) {
     const report = await reportIn(path);
+    writer = report.version;
     for (const { origin } of report.sweeps) catalogue = await withPlugins(catalogue, origin!.value);
     merger.add(path, report);
   }
-  return merger.results(acceptedFindings, catalogue);
+  return { results: merger.results(acceptedFindings, catalogue), writer };
 }
 
 async function reportIn(path: string): Promise<JsonReport> {
