@@ -291,7 +291,7 @@ export class Leader {
     const isStored = await sendSnapshot(snapshot, options.batchCharactersMax, async (part) => {
       // If the follower was dropped and is added again, two transfers would keep making each other start over.
       if (this.followers.get(progress.id) !== progress) return null;
-      const request = Object.assign({}, part, { term: this.term });
+      const request = { ...part, term: this.term };
       const reply = await answerOf(host.call(progress.id, 'installSnapshot', request, this.#callOptions));
       if (reply === undefined) return null;
       this.#context.onTerm(reply.term);

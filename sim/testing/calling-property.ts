@@ -1,6 +1,7 @@
 /** Tells whether a property of fast-check has made the current call, however many `await`s ago. */
 import { AsyncLocalStorage } from 'node:async_hooks';
 import { createRequire } from 'node:module';
+import type { PluginInstance } from 'fast-check';
 import { stackHere } from '../sandbox/guards/nondeterminism.ts';
 
 const inProperty = new AsyncLocalStorage<true>();
@@ -9,9 +10,11 @@ const inProperty = new AsyncLocalStorage<true>();
 export function watchProperties(): void {
   try {
     const { installGlobalPlugin }: typeof import('fast-check') = createRequire(import.meta.url)('fast-check');
-    installGlobalPlugin(() => ({
-      decorateRun: (run) => (value, context) => inProperty.run(true, run, value, context),
-    }));
+    installGlobalPlugin(
+      (): PluginInstance<unknown> => ({
+        decorateRun: (run) => (value, context) => inProperty.run(true, run, value, context),
+      }),
+    );
   } catch {
     // The project has no fast-check, or its runner has modules of its own.
   }

@@ -19,7 +19,7 @@ function outsideProject(name: string): string {
   return copy;
 }
 
-const python = '/usr/bin/python3';
+const python = 'python3';
 
 const files = {
   protocol: 'protocols.js',

@@ -141,7 +141,7 @@ export class LeaderRoute<W extends Wire> {
     // The relay is known to be up, but the leader may be slow to reach through it.
     const attemptMs = Math.max(this.#options.attemptTimeout, relay ? leftMs / 2 : 0);
     const timeoutMs = Math.min(leftMs, attemptMs);
-    const sent = Object.assign({}, request, numbers, { relay }) as RequestOf<W, K>;
+    const sent = { ...request, ...numbers, relay } as RequestOf<W, K>;
     let reply: ReplyOf<W, K>;
     try {
       reply = await this.#host.call(asked, kind, sent, { timeoutMs });
@@ -245,7 +245,7 @@ export class Redirection<W extends Wire> {
   ): Promise<ReplyOf<W, K> | NotLeader> {
     const relayed = request as Relayed;
     if (relayed.relay && leader !== null && leader !== this.#host.id) {
-      const direct = Object.assign({}, relayed, { relay: false }) as RequestOf<W, K>;
+      const direct = { ...relayed, relay: false } as RequestOf<W, K>;
       try {
         return await this.#host.call(leader, kind, direct, { timeoutMs: this.#requestTimeoutMs });
       } catch (error) {

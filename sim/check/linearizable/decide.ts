@@ -54,11 +54,7 @@ export function decide(
   let register: RegisterHistory | undefined;
   for (const { name: engine, models, judge } of available) {
     if (!models.includes(model.name)) continue;
-    const decision = judge(
-      operations,
-      model,
-      register === undefined ? budget : Object.assign({}, budget, { register }),
-    );
+    const decision = judge(operations, model, register === undefined ? budget : { ...budget, register });
     if (decision.verdict === 'linearizable') return { verdict: 'linearizable', engine, steps: 0 };
     if (decision.verdict === 'illegal') {
       return { verdict: 'illegal', engine, illegal: earliest(operations, model, judge, decision), steps: 0 };

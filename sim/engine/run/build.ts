@@ -300,7 +300,7 @@ export const mayWarmUp = ({ nemesis, workload }: Scenario, { strategy }: Seed, {
 
 /** The random choices of a run. */
 const createChoices = (seed: Seed, options?: ChoicesOptions): Choices =>
-  new Choices(seed.base, Object.assign({}, seed.strategy.choices?.(seed), options));
+  new Choices(seed.base, { ...seed.strategy.choices?.(seed), ...options });
 
 /** The latest end of the safety phase that leaves the recovery phase its length. */
 const plannedDurationUs = ({ scenario, phases }: DriverContext): number =>
@@ -445,7 +445,7 @@ function worldSpec(scenario: Scenario, { messageReader }: Catalogue, { hasMachin
     hasReplicas,
     room: hasMachine ? testMachinesMax : 0,
     messageReader: hasReplicas ? messageReader : undefined,
-    limits: Object.assign({}, limitsDefault, limits),
+    limits: { ...limitsDefault, ...limits },
   };
   return buggify === undefined ? spec : { buggify, ...spec };
 }

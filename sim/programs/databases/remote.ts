@@ -62,7 +62,7 @@ export function instanceOf(open: (apply: Apply) => Remote): Instance {
     return undefined;
   });
   const call = (request: Request, monotonicUs = environment?.monotonicUs() ?? 0) =>
-    remote.call(Object.assign({}, request, { monotonicUs, wallUs: environment?.wallUs() ?? 0 }), environment);
+    remote.call({ ...request, monotonicUs, wallUs: environment?.wallUs() ?? 0 }, environment);
   const connectionOf = (connection: number): ServerConnection => ({
     write: (bytes) => void call({ type: 'write', connection, bytes }),
     end: () => void call({ type: 'end', connection }),

@@ -37,7 +37,7 @@ export function runGuarded(
 ): Promise<Outcome> {
   const attempt = (pump: Pump, hooks: RunOptions) => {
     const resolved = typeof options === 'function' ? options() : options;
-    return simulate(scenario, seed, catalogue, pump, Object.assign({}, resolved, hooks));
+    return simulate(scenario, seed, catalogue, pump, { ...resolved, ...hooks });
   };
   return withGuards(attempt, heartbeat, realTime);
 }

@@ -113,7 +113,7 @@ export function watchedRun<T>(pump: Pump, run: (watchedPump: Pump) => Promise<T>
     macrotask: (quantum) => pump.macrotask(() => inMessage(() => runQuantum(quantum))),
   };
   return watched(async () => {
-    const result = await run(Object.assign({}, pump, watching));
+    const result = await run({ ...pump, ...watching });
     // The event that has hung may have been the last one.
     if (hang !== undefined) throw hang;
     return result;

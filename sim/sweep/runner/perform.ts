@@ -70,7 +70,7 @@ async function resultOf(
   if (job.shrink !== undefined && realTime === undefined) return shrinkJob(job.shrink, program, runs);
 
   const run = (runSeed: string, record: 'lean' | 'full', tap?: () => Tap) =>
-    runs.simulate(scenario, runSeed, () => Object.assign({}, settings, { record }, tap && { tap: tap() }));
+    runs.simulate(scenario, runSeed, () => ({ ...settings, record, ...(tap && { tap: tap() }) }));
   const record = settings?.record ?? 'lean';
   const asAsked = (outcome: Outcome) => (record === 'full' ? outcome : withoutRecord(outcome));
   if (twice === 'after another') {
@@ -224,7 +224,7 @@ class JobRuns {
 
   async simulate(scenario: Scenario, seed: string, options: () => RunOptions): Promise<Outcome> {
     const { catalogue, hooks, realTime } = this.#program;
-    const all = () => Object.assign({}, this.#memory.caches, { remember: this.#remember }, hooks, options());
+    const all = () => ({ ...this.#memory.caches, remember: this.#remember, ...hooks, ...options() });
     const [outcome, log] = await collectingReads(() =>
       runGuarded(scenario, seed, catalogue, all, this.#heartbeat, realTime),
     );

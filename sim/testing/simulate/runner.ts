@@ -103,7 +103,8 @@ export class Runner {
 
   #withPlatform(pump: Pump): Pump {
     let wasImporting = false;
-    return Object.assign({}, pump, {
+    return {
+      ...pump,
       enter: (onUnhandled: (reason: unknown) => void) => {
         wasImporting = isImporting();
         this.platform.enter();
@@ -114,7 +115,7 @@ export class Runner {
         unguarded(() => this.platform.leave());
         pump.leave();
       },
-    });
+    };
   }
 
   /** Vitest fetches a module from another process when it is first imported. The next time, that takes no real time. */

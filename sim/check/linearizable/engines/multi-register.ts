@@ -67,7 +67,7 @@ function asTransactions(history: History): Operation[] | undefined {
       written.add(version);
       return ['w', key, canonical(value)];
     });
-    return Object.assign({}, operation, { f: 'txn', value: steps, output: steps });
+    return { ...operation, f: 'txn', value: steps, output: steps };
   });
   return isAmbiguous ? undefined : transactions;
 }

@@ -92,7 +92,7 @@ export const scriptDriver = (given: readonly ScriptedOperation[], isScripted: bo
       script = withOperation(script, operation);
       timetables.get(operation.client)?.add(operation);
     };
-    return Object.assign({}, driving, { add, report: () => ({ unexpectedReplies, ...driving.report() }) });
+    return { ...driving, add, report: () => ({ unexpectedReplies, ...driving.report() }) };
   },
 });
 

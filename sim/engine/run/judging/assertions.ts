@@ -23,7 +23,8 @@ export class Assertions {
   watching(pump: Pump): Pump {
     const place = globalThis as { [monitorKey]?: unknown };
     let outer: unknown;
-    return Object.assign({}, pump, {
+    return {
+      ...pump,
       enter: (onUnhandled: (reason: unknown) => void) => {
         outer = place[monitorKey];
         place[monitorKey] = this.#check;
@@ -33,7 +34,7 @@ export class Assertions {
         pump.leave();
         place[monitorKey] = outer;
       },
-    });
+    };
   }
 
   readonly #check = (...call: MonitorCall): void => {

@@ -161,7 +161,8 @@ export class LiveRun {
   /** A pump that keeps the loop waiting at the goal. The fault-free runs that may come first are not held up. */
   #holding(pump: Pump): Pump {
     let isHeld = false;
-    return Object.assign({}, pump, {
+    return {
+      ...pump,
       isEarly: (atUs: number, nowUs: number) => {
         const { untilUs, isTimeUp } = this.#goal;
         // Hold the loop at the goal, or earlier if real time is up. In that case, only stop between two virtual instants, and only after
@@ -177,7 +178,7 @@ export class LiveRun {
         this.#goOn = () => pump.macrotask(task);
         this.#goal.reached();
       },
-    });
+    };
   }
 }
 

@@ -56,9 +56,12 @@ export class OutageTotals {
 
   add(outage: Outage): void {
     if (totalUsOf(outage) === 0) return;
-    const total = getOrCreate(this.#byKind, JSON.stringify([outage.affected, outage.state]), () =>
-      Object.assign({}, outage, { servedUs: 0, refusedUs: 0, waitingUs: 0 }),
-    );
+    const total = getOrCreate(this.#byKind, JSON.stringify([outage.affected, outage.state]), () => ({
+      ...outage,
+      servedUs: 0,
+      refusedUs: 0,
+      waitingUs: 0,
+    }));
     total.servedUs += outage.servedUs;
     total.refusedUs += outage.refusedUs;
     total.waitingUs += outage.waitingUs;

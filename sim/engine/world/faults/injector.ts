@@ -46,7 +46,7 @@ export function aimedAt(
   machines: readonly Machine[],
 ): Pick<Injection, 'fault' | 'hosts'> {
   const hosts = machines.map(({ id }) => id);
-  return { fault: Object.assign({}, fault, { targets: hosts }), hosts };
+  return { fault: { ...fault, targets: hosts }, hosts };
 }
 
 /** The common part of faults that end on each machine separately. */

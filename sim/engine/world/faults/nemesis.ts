@@ -200,7 +200,7 @@ export class Nemesis {
       downMax: this.permissions.downMax,
       skipsWrongClocks: (offsetUsMax ?? driftPpmMax) !== undefined,
     };
-    const started = this.#faults.start(fault, Object.assign({}, options, limits));
+    const started = this.#faults.start(fault, { ...options, ...limits });
     if (started !== undefined && options.forUs === undefined && outageUsMax < Infinity)
       this.#world.at(this.#world.nowUs + outageUsMax, () => this.#faults.endNow(started));
     return started;

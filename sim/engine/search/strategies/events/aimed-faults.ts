@@ -56,7 +56,7 @@ export class AimedFaults {
   #aimedAt(fault: Fault, machine: Machine): Fault {
     const isFree =
       'targets' in fault && fault.targets === 'one' && this.#nemesis.permissions.mayTarget(machine);
-    return isFree ? Object.assign({}, fault, { targets: [machine.id] }) : fault;
+    return isFree ? { ...fault, targets: [machine.id] } : fault;
   }
 
   #plan(draft: FaultDraft): PlannedFault {

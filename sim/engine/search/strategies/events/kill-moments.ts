@@ -58,9 +58,9 @@ export const killOf = (
   kill: FaultOf<'kill'>,
   machines: readonly Machine[],
   storage: Storage,
-): FaultOf<'kill'> =>
-  Object.assign({}, kill, {
-    targets: machines.map(({ id }) => id),
-    storage,
-    afterEffects: machines.map(() => 0),
-  });
+): FaultOf<'kill'> => ({
+  ...kill,
+  targets: machines.map(({ id }) => id),
+  storage,
+  afterEffects: machines.map(() => 0),
+});

@@ -168,5 +168,5 @@ function aimedAt(fault: Fault, actor: Machine, { clientMachines, serverMachines 
     ...(serverMachines.includes(actor) ? ['one', actor.roleName] : []),
   ];
   const isFree = 'targets' in fault && choices.includes(fault.targets) && fault.kind !== 'members';
-  return isFree ? Object.assign({}, fault, { targets: [actor.id] }) : fault;
+  return isFree ? { ...fault, targets: [actor.id] } : fault;
 }
