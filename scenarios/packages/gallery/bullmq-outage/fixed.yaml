@@ -1,4 +1,4 @@
 extends: ./broken.yaml
-name: a worker of BullMQ 6.9.0 survives an outage
+name: a worker of BullMQ 6.9.14 survives an outage
 machines:
   app: { args: [bullmq] }

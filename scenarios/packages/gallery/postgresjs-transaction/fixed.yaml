@@ -1,4 +1,4 @@
 extends: ./broken.yaml
-name: postgres.js 4.3.0 commits all of a transaction or nothing
+name: postgres.js 4.4.0 commits all of a transaction or nothing
 machines:
   bank: { args: [postgres] }
