@@ -1,3 +1,4 @@
+import { deepStrictEqual } from 'node:assert';
 import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { isCallError, isTimedOut, type Message, shape } from '../../protocols/host.ts';
@@ -71,13 +72,14 @@ export function valuesContract(makeLab: () => Lab): void {
       const there = await Promise.all(
         samples.map((sample) => host.call('n1', 'echo', sample, { timeoutMs })),
       );
-      for (const [index, sample] of samples.entries()) expect(there[index]).toStrictEqual(sample);
+      // `toStrictEqual` would take the key `constructor` for the class of an object.
+      for (const [index, sample] of samples.entries()) deepStrictEqual(there[index], sample);
       const self = await Promise.all(
         samples.slice(0, 100).map((sample) => {
           return host.call('n1', 'echo', sample, { timeoutMs });
         }),
       );
-      for (const [index, answer] of self.entries()) expect(answer).toStrictEqual(samples[index]);
+      for (const [index, answer] of self.entries()) deepStrictEqual(answer, samples[index]);
     });
   });
 

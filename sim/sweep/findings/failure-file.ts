@@ -470,7 +470,7 @@ function parseFailure(text: string, file: string): Failure {
     throw new FailureFileError(file, 'other', reason);
   }
   const { schema, version: writer } = raw as { schema?: unknown; version?: unknown };
-  if ('sweeps' in raw) throw new FailureFileError(file, 'other', 'it is a JSON report, not a failure file');
+  if ('results' in raw) throw new FailureFileError(file, 'other', 'it is a JSON report, not a failure file');
   const newer = newerFormat(schema, schemaNumber);
   if (newer !== undefined)
     throw new FailureFileError(

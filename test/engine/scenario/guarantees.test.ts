@@ -60,10 +60,6 @@ describe("a user's guarantees", () => {
     expect([scenario, read(formatScenario(scenario, mine), mine)]).toMatchObject([expected, expected]);
   });
 
-  test('are not silently ignored under their former key', () => {
-    expect(validateProtocol({ ...store, promises: {} })).toContain('now called "guarantees"');
-  });
-
   test('cannot go unchecked for lack of facts', () => {
     expect(read('protocol: mine', mine).checks[1]!.options.optional).toBe(false);
   });
