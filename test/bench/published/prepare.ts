@@ -30,7 +30,7 @@ export function prepare(bug: PublishedBug, release: string, checkout: string): s
     run('npm', 'install', '--ignore-scripts', '--save-exact', ...wanted);
   } else {
     const requirements = wanted.map((each) => `require ${each.replace('@', ' ')}\n`).join('');
-    writeFileSync(join(folder, 'go.mod'), `module example.com/${system}\n\ngo 1.23.0\n\n${requirements}`);
+    writeFileSync(join(folder, 'go.mod'), `module example.com/${system}\n\ngo 1.27\n\n${requirements}`);
     if (has('main.go')) run('go', 'mod', 'tidy');
     else run('go', 'get', ...wanted);
     if (has('package.json')) run('npm', 'install', '--ignore-scripts');
