@@ -37,11 +37,8 @@ export class Pending {
   wait(request: string): Promise<Answer> {
     const known = this.#waiting.get(request);
     if (known !== undefined) return known.answer;
-    let settle: Pick<Waiting, 'resolve' | 'reject'>;
-    const answer = new Promise<Answer>((resolve, reject) => {
-      settle = { resolve, reject };
-    });
-    this.#waiting.set(request, { sinceMs: this.#clock.elapsed(), answer, ...settle! });
+    const { promise: answer, ...settle } = Promise.withResolvers<Answer>();
+    this.#waiting.set(request, { sinceMs: this.#clock.elapsed(), answer, ...settle });
     return answer;
   }
 

@@ -34,7 +34,7 @@ import type { PageSimulator } from '../sweep/pages/page-simulator.ts';
 import { runFully } from '../sweep/runner/one-run.ts';
 import { reproduce, runOnce } from '../sweep/runner/reproduce.ts';
 import { findFailingSeed } from '../sweep/runner/sweep.ts';
-import { type JobRunner, withWorkerPool } from '../sweep/runner/worker-pool.ts';
+import { borrowedOrNew, type JobRunner } from '../sweep/runner/worker-pool.ts';
 import { milliseconds, near, quoted } from './arguments.ts';
 import type { Command, CommandContext, ParsedArgs } from './command.ts';
 import { type ExitCode, exitCodes } from './exit.ts';
@@ -101,23 +101,22 @@ async function playCommand(given: ParsedArgs, context: CommandContext): Promise<
   if (signal.aborted) return exitCodes.interrupted;
   const interrupted = once(signal, 'abort').then(() => undefined);
   const watchdogMs = milliseconds('budget event', given.text('budget event'));
-  return withWorkerPool(context.pool, async (workers) => {
-    const pool: JobRunner = { run: (loaded, batch) => workers.run(loaded, { ...batch, watchdogMs }) };
-    const playing = { ...context, given, pool, folder: given.text('site') ?? folderDefault };
-    const playable = await Promise.race([prepare(target, playing), interrupted]);
-    terminal.rewrite('');
-    if (playable === undefined) return exitCodes.interrupted;
-    if ('path' in playable) {
-      await show(playable.path, resolve(playable.path), playing);
-      return exitCodes.ok;
-    }
-    const server = await serve(playable.site);
-    await show(server.address, server.address, playing);
-    terminal.say('The page is live while this command runs. Press Ctrl-C to stop it.');
-    await interrupted;
-    await server.close();
+  await using workers = borrowedOrNew(context.pool);
+  const pool: JobRunner = { run: (loaded, batch) => workers.run(loaded, { ...batch, watchdogMs }) };
+  const playing = { ...context, given, pool, folder: given.text('site') ?? folderDefault };
+  const playable = await Promise.race([prepare(target, playing), interrupted]);
+  terminal.rewrite('');
+  if (playable === undefined) return exitCodes.interrupted;
+  if ('path' in playable) {
+    await show(playable.path, resolve(playable.path), playing);
     return exitCodes.ok;
-  });
+  }
+  const server = await serve(playable.site);
+  await show(server.address, server.address, playing);
+  terminal.say('The page is live while this command runs. Press Ctrl-C to stop it.');
+  await interrupted;
+  await server.close();
+  return exitCodes.ok;
 }
 
 async function prepare(target: string, playing: Playing): Promise<Playable> {
@@ -295,13 +294,11 @@ async function checkedLesson(file: string, isTested: boolean, pool?: JobRunner):
   const loaded = await loadLesson(file).catch((error: unknown) => {
     throw error instanceof LessonError ? badScenarios(error.problems) : error;
   });
-  const mistakes = isTested
-    ? []
-    : await withWorkerPool(pool, (workers) =>
-        rehearse(loaded, (variant, seed, controls) =>
-          runFully(variant, seed, { ...controls, pool: workers }),
-        ),
-      );
+  if (isTested) return loaded;
+  await using workers = borrowedOrNew(pool);
+  const mistakes = await rehearse(loaded, (variant, seed, controls) =>
+    runFully(variant, seed, { ...controls, pool: workers }),
+  );
   if (mistakes.length === 0) return loaded;
   const hint = `skerry play ${shellWord(loaded.scenarios[0]!.file)} shows the run, with every event`;
   throw badScenarios(mistakes.map((message) => ({ file, code: 'invalid-file', message, hint })));

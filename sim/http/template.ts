@@ -61,9 +61,7 @@ function valueAt(path: string, values: Values): unknown {
 export const asText = (value: unknown): string => (typeof value === 'string' ? value : JSON.stringify(value));
 
 const textFor = (placeholder: string, value: unknown): string =>
-  placeholder.endsWith(' as base64}')
-    ? btoa(Array.from(new TextEncoder().encode(asText(value)), (byte) => String.fromCharCode(byte)).join(''))
-    : asText(value);
+  placeholder.endsWith(' as base64}') ? new TextEncoder().encode(asText(value)).toBase64() : asText(value);
 
 /**
  * Replaces the placeholders in a text. Those of unknown variables stay.

@@ -27,7 +27,7 @@ import { loadAcceptedFindings } from '../sweep/load/accepted-findings.ts';
 import { seedCommand } from '../sweep/runner/examine.ts';
 import { callingThread } from '../sweep/runner/perform.ts';
 import { type Plan, runScenarios } from '../sweep/runner/scenarios.ts';
-import { withWorkerPool } from '../sweep/runner/worker-pool.ts';
+import { WorkerPool } from '../sweep/runner/worker-pool.ts';
 import { identifyTest, showTrace, testCommand } from './commands.ts';
 import { warnOnce } from './exits.ts';
 import { asScenarioError, type Input } from './input.ts';
@@ -228,31 +228,30 @@ export async function runTest(
   return { ...common, failure, text, commands };
 }
 
-function sweepSeeds(
+async function sweepSeeds(
   input: Input,
   seeds: readonly string[],
   options: TestOptions,
   plan: Partial<Plan>,
 ): Promise<Result> {
   const jobs = countWorkers(input, options);
-  return withWorkerPool(jobs === 0 ? callingThread : undefined, async (pool) => {
-    const hasDefaultSeeds = (options.seed ?? options.seeds ?? seedInFocus()) === undefined;
-    const isOneRun = (options.seed ?? seedInFocus()) !== undefined;
-    const results = runScenarios([{ loaded: input.loaded, seeds, hasDefaultSeeds, isOneRun }], {
-      ...plan,
-      pool,
-      jobs,
-      ...(options.bail !== undefined && { bail: options.bail }),
-      budgetMs: options.budgetMs,
-      checkDeterminism: options.twice ?? false,
-      runsOnce: options.twice === false,
-      shrink: { what: options.shrink === false ? 'nothing' : 'unexpected', budget: shrinkBudget },
-      skipsExpected: true,
-    });
-    const { value } = await results.next().catch(asScenarioError);
-    options.signal?.throwIfAborted();
-    return masked(value.result);
+  await using workers = new WorkerPool();
+  const hasDefaultSeeds = (options.seed ?? options.seeds ?? seedInFocus()) === undefined;
+  const isOneRun = (options.seed ?? seedInFocus()) !== undefined;
+  const results = runScenarios([{ loaded: input.loaded, seeds, hasDefaultSeeds, isOneRun }], {
+    ...plan,
+    pool: jobs === 0 ? callingThread : workers,
+    jobs,
+    ...(options.bail !== undefined && { bail: options.bail }),
+    budgetMs: options.budgetMs,
+    checkDeterminism: options.twice ?? false,
+    runsOnce: options.twice === false,
+    shrink: { what: options.shrink === false ? 'nothing' : 'unexpected', budget: shrinkBudget },
+    skipsExpected: true,
   });
+  const { value } = await results.next().catch(asScenarioError);
+  options.signal?.throwIfAborted();
+  return masked(value.result);
 }
 
 function countWorkers({ loaded, file }: Input, { jobs }: TestOptions): number {

@@ -241,19 +241,14 @@ export function isAction(value: unknown): value is TimedAction {
 export function writeActions(actions: readonly TimedAction[]): string {
   if (actions.length === 0) return '';
   const bytes = new TextEncoder().encode(JSON.stringify(actions));
-  return btoa(String.fromCharCode(...bytes))
-    .replaceAll('/', '_')
-    .replaceAll('+', '-')
-    .replaceAll('=', '');
+  return bytes.toBase64({ alphabet: 'base64url', omitPadding: true });
 }
 
 /** Undefined if the text is damaged, for example because a link was cut off. */
 export function readActions(text: string): TimedAction[] | undefined {
   if (text === '') return [];
   try {
-    const bytes = Uint8Array.from(atob(text.replaceAll('_', '/').replaceAll('-', '+')), (character) =>
-      character.charCodeAt(0),
-    );
+    const bytes = Uint8Array.fromBase64(text, { alphabet: 'base64url' });
     const actions: unknown = JSON.parse(new TextDecoder().decode(bytes));
     return Array.isArray(actions) && actions.every(isAction) ? actions : undefined;
   } catch {

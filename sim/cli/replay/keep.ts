@@ -23,7 +23,7 @@ import { mergeReports } from '../../sweep/runner/merge.ts';
 import { runOne } from '../../sweep/runner/one-run.ts';
 import { sweepPlugins } from '../../sweep/runner/plugin.ts';
 import { reproduce, sourceOf } from '../../sweep/runner/reproduce.ts';
-import { withWorkerPool } from '../../sweep/runner/worker-pool.ts';
+import { borrowedOrNew } from '../../sweep/runner/worker-pool.ts';
 import { jobCount, quoted, seedChoice, shellWord } from '../arguments.ts';
 import type { Command, CommandContext, ParsedArgs } from '../command.ts';
 import { type ExitCode, exitCodes } from '../exit.ts';
@@ -59,10 +59,10 @@ export const keep: Command = {
   details: `Shrinks the failure if necessary, and saves it as a short scenario that you can read and edit. The file is written to \
 scenarios/regressions, or to regressions if there is no folder called scenarios. Running it tries its operations and faults with \
 many timings, so it fails until the bug is fixed.`,
-  run: (given, context) =>
-    withWorkerPool(context.pool, (pool) =>
-      (given.flag('accept') ? accept : writeRegression)(given, { ...context, pool }),
-    ),
+  async run(given, context) {
+    await using pool = borrowedOrNew(context.pool);
+    return await (given.flag('accept') ? accept : writeRegression)(given, { ...context, pool });
+  },
 };
 
 /** Next to the other scenarios, so that `skerry run scenarios` includes it. */
@@ -76,12 +76,13 @@ async function smallestFailure(target: string, given: ParsedArgs, context: Comma
   );
   const { loaded, failure } = subject;
   const budget = shrinkCostDefault(shrinkEvents);
-  const { outcome, finding, nondeterministic, fate, isOther } = await withWorkerPool(context.pool, (pool) => {
-    const options = shrinkingVisibly(budget, pool, context);
-    return whileDoing('repeating the failure', context.terminal, (stop) =>
-      reproduce(subject, makingWayForShrinking({ shrunk: 'any', ...options }, stop)),
-    );
-  });
+  await using pool = borrowedOrNew(context.pool);
+  const options = shrinkingVisibly(budget, pool, context);
+  const { outcome, finding, nondeterministic, fate, isOther } = await whileDoing(
+    'repeating the failure',
+    context.terminal,
+    (stop) => reproduce(subject, makingWayForShrinking({ shrunk: 'any', ...options }, stop)),
+  );
   if (context.signal.aborted) return undefined;
   // Even if the bug is already fixed, the failure that the file has recorded is still worth a test.
   const stillFails = outcome.verdict === 'failed' && !isOther;
@@ -272,15 +273,14 @@ async function sweepFor(
     acceptedFindings,
     isThorough: true,
   };
-  return withWorkerPool(context.pool, async (pool) => {
-    const findings: Found[] = [];
-    for await (const { loaded, result } of sweeps(scenarios, plan, context, { pool })) {
-      findings.push(...findingsIn(result).map((finding) => ({ ...loaded, ...finding })));
-      if (!['passed', 'found', 'failed'].includes(statusOf(result)) && !context.signal.aborted)
-        context.terminal.say(
-          `${loaded.name} neither passes nor fails; to see why: skerry run ${shellWord(loaded.file)}`,
-        );
-    }
-    return findings;
-  });
+  await using pool = borrowedOrNew(context.pool);
+  const findings: Found[] = [];
+  for await (const { loaded, result } of sweeps(scenarios, plan, context, { pool })) {
+    findings.push(...findingsIn(result).map((finding) => ({ ...loaded, ...finding })));
+    if (!['passed', 'found', 'failed'].includes(statusOf(result)) && !context.signal.aborted)
+      context.terminal.say(
+        `${loaded.name} neither passes nor fails; to see why: skerry run ${shellWord(loaded.file)}`,
+      );
+  }
+  return findings;
 }

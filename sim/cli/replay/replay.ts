@@ -23,7 +23,7 @@ import {
   runOnce,
   sourceOf,
 } from '../../sweep/runner/reproduce.ts';
-import { withWorkerPool } from '../../sweep/runner/worker-pool.ts';
+import { borrowedOrNew } from '../../sweep/runner/worker-pool.ts';
 import { milliseconds, seedsDefault, shellWord } from '../arguments.ts';
 import type { Command, CommandContext, ParsedArgs } from '../command.ts';
 import { codeOf, type ExitCode, exitCodes } from '../exit.ts';
@@ -123,18 +123,17 @@ async function replayCommand(given: ParsedArgs, context: CommandContext): Promis
   );
   const shrunk = shrunkRunWanted(given, subject, place);
   await warnOfChanges(subject, context);
-  return withWorkerPool(context.pool, async (pool) => {
-    const options = { shrunk, watchdogMs, ...shrinkingVisibly(budget, pool, context) };
-    if (debugging !== undefined) {
-      const [loaded, seed, shrink, facts] = await runToInspect(subject, options);
-      const isReached = place && (await placeInRun(place, loaded, seed, facts, options));
-      await debugging.inspectRun(loaded, seed, { awaitsDebugger, isReached }, context);
-      return showResult(subject, { ...options, shrink }, given, context);
-    }
-    return untilMs === undefined
-      ? showResult(subject, options, given, context)
-      : showState(subject, { ...options, untilUs: Math.round(untilMs * 1000) }, given, context);
-  });
+  await using pool = borrowedOrNew(context.pool);
+  const options = { shrunk, watchdogMs, ...shrinkingVisibly(budget, pool, context) };
+  if (debugging !== undefined) {
+    const [loaded, seed, shrink, facts] = await runToInspect(subject, options);
+    const isReached = place && (await placeInRun(place, loaded, seed, facts, options));
+    await debugging.inspectRun(loaded, seed, { awaitsDebugger, isReached }, context);
+    return await showResult(subject, { ...options, shrink }, given, context);
+  }
+  return await (untilMs === undefined
+    ? showResult(subject, options, given, context)
+    : showState(subject, { ...options, untilUs: Math.round(untilMs * 1000) }, given, context));
 }
 
 /** What shrinking has found out. It decides which steps a counterexample shows. */

@@ -37,7 +37,7 @@ function contentOf(
   { body, json, form, base64 }: Template,
   values: Values,
 ): Pick<Outgoing, 'body'> & { readonly type?: string } {
-  if (base64 !== undefined) return { body: Uint8Array.from(atob(base64), (sign) => sign.charCodeAt(0)) };
+  if (base64 !== undefined) return { body: Uint8Array.fromBase64(base64) };
   if (json !== undefined) return { body: JSON.stringify(fillJson(json, values)), type: 'application/json' };
   if (form !== undefined) {
     const fields = Object.entries(form).map(([name, value]): [string, string] => [

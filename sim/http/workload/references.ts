@@ -212,7 +212,7 @@ function bodyTemplate(outgoing: Outgoing, replace: Replace): Pick<Template, 'bod
   if (body === undefined) return {};
   if (text === undefined || headers['content-type'] === undefined) {
     const bytes = typeof body === 'string' ? new TextEncoder().encode(body) : body;
-    return { base64: btoa(Array.from(bytes, (byte) => String.fromCharCode(byte)).join('')) };
+    return { base64: bytes.toBase64() };
   }
   if (typeof parsed(text) !== 'object') return { body: escapeTemplate(text) };
   let name = '';

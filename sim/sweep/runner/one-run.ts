@@ -2,7 +2,7 @@
 import type { Outcome, RunSettings } from '../../engine/index.ts';
 import type { Loaded } from '../load/load.ts';
 import type { Job, JobResult } from './job-data.ts';
-import { type JobRunner, withWorkerPool } from './worker-pool.ts';
+import { borrowedOrNew, type JobRunner } from './worker-pool.ts';
 
 export interface OneRunOptions {
   /** Runs the jobs, and is not closed. Default: temporary workers. */
@@ -47,17 +47,16 @@ export async function runUntil(
   throwsErrors = true,
 ): Promise<JobResult | undefined> {
   let result: JobResult | undefined;
-  await withWorkerPool(pool, (workers) =>
-    workers.run(loaded, {
-      jobs: [job],
-      workers: 1,
-      onResult: (_, done) => {
-        result = done;
-      },
-      throwsErrors,
-      watchdogMs,
-      signal,
-    }),
-  );
+  await using workers = borrowedOrNew(pool);
+  await workers.run(loaded, {
+    jobs: [job],
+    workers: 1,
+    onResult: (_, done) => {
+      result = done;
+    },
+    throwsErrors,
+    watchdogMs,
+    signal,
+  });
   return result;
 }

@@ -21,7 +21,7 @@ import type { Job, JobResult } from './job-data.ts';
 import { withKnownResults } from './known-results.ts';
 import { type OneRunOptions, runUntil } from './one-run.ts';
 import { SpillFile } from './spill-file.ts';
-import { type JobRunner, withWorkerPool } from './worker-pool.ts';
+import { borrowedOrNew, type JobRunner } from './worker-pool.ts';
 
 /** What each run of a sweep does besides running its seed. */
 interface JobOptions {
@@ -93,8 +93,12 @@ export async function sweep(loaded: Loaded, options: SweepOptions): Promise<Swee
   options.signal?.addEventListener('abort', end, { once: true });
   if (options.signal?.aborted) end();
   const timer = options.budgetMs === undefined ? undefined : setTimeout(end, options.budgetMs);
-  const { results, abandoned } = await withWorkerPool(options.coverage ? undefined : options.pool, (pool) =>
-    runSeeds(loaded, options, options.around?.(pool) ?? pool, ending),
+  await using pool = borrowedOrNew(options.coverage ? undefined : options.pool);
+  const { results, abandoned } = await runSeeds(
+    loaded,
+    options,
+    options.around?.(pool) ?? pool,
+    ending,
   ).finally(() => {
     clearTimeout(timer);
     options.signal?.removeEventListener('abort', end);

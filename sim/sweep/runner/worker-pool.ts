@@ -113,18 +113,15 @@ export class WorkerPool implements JobRunner {
     this.#workers = undefined;
     await workers?.close();
   }
-}
 
-/** Uses `pool`, or else a temporary one. */
-export async function withWorkerPool<T>(
-  pool: JobRunner | undefined,
-  use: (pool: JobRunner) => Promise<T>,
-): Promise<T> {
-  if (pool !== undefined) return use(pool);
-  const temporaryPool = new WorkerPool();
-  try {
-    return await use(temporaryPool);
-  } finally {
-    await temporaryPool.close();
+  /** Closes a pool that was declared with `await using`. */
+  [Symbol.asyncDispose](): Promise<void> {
+    return this.close();
   }
 }
+
+/** For `await using`: the given pool, which stays open, or else a temporary one. */
+export const borrowedOrNew = (pool: JobRunner | undefined): JobRunner & AsyncDisposable =>
+  pool === undefined
+    ? new WorkerPool()
+    : { run: (loaded, batch) => pool.run(loaded, batch), async [Symbol.asyncDispose]() {} };

@@ -4,7 +4,6 @@ import { describe, expect, test } from 'vitest';
 import type { Protocol } from '../../../protocols/protocol.ts';
 import { catalogue as builtIn } from '../../../scenarios/catalogue.ts';
 import { type Catalogue, parseScenario, type Scenario } from '../../../sim/engine/index.ts';
-import { validateProtocol } from '../../../sim/engine/scenario/catalogue/validation.ts';
 import { guaranteesIn, keepsGuarantees } from '../../../sim/engine/scenario/guarantees.ts';
 import { formatScenario } from '../../../sim/engine/scenario/notation/write.ts';
 

@@ -5,7 +5,7 @@ import { checkedPlanOf } from '../../../reports/page/simulator/plans.ts';
 import { catalogue } from '../../../scenarios/catalogue.ts';
 import type { Scenario } from '../../../sim/engine/index.ts';
 import { livePlayground } from '../../../sim/sweep/live/sites.ts';
-import { withWorkerPool } from '../../../sim/sweep/runner/worker-pool.ts';
+import { WorkerPool } from '../../../sim/sweep/runner/worker-pool.ts';
 import { loadedNamed, recorded } from '../../determinism/runs.ts';
 
 const loaded = await loadedNamed('zoo/raft-small-quorum');
@@ -14,10 +14,9 @@ test('a live run keeps the operations that follow a violated invariant, and expl
   const stopped = await recorded(loaded, '1');
   const replies: LiveReply[] = [];
   const request = { setup: 0, actions: [], untilUs: stopped.virtualUs + 5_000_000 };
-  await withWorkerPool(undefined, async (pool) => {
-    const site = await livePlayground([{ loaded, seed: '1', recorded: undefined as never }], pool);
-    await site.answer(JSON.stringify(request), new AbortController().signal, (reply) => replies.push(reply));
-  });
+  await using pool = new WorkerPool();
+  const site = await livePlayground([{ loaded, seed: '1', recorded: undefined as never }], pool);
+  await site.answer(JSON.stringify(request), new AbortController().signal, (reply) => replies.push(reply));
   const { run, counterexample } = (replies.at(-1) as Extract<LiveReply, { run: unknown }>).run;
   expect(run!.history.length).toBeGreaterThan(stopped.record!.history.length);
   expect(counterexample?.check).toBe(stopped.violations[0]!.check);

@@ -11,7 +11,7 @@ import { runFully } from '../../../sim/sweep/runner/one-run.ts';
 import { callingThread } from '../../../sim/sweep/runner/perform.ts';
 import { withReplies } from '../../../sim/sweep/runner/recorded-replies.ts';
 import { sweep } from '../../../sim/sweep/runner/sweep.ts';
-import { withWorkerPool } from '../../../sim/sweep/runner/worker-pool.ts';
+import { WorkerPool } from '../../../sim/sweep/runner/worker-pool.ts';
 import { loadInput } from '../../../sim/testing/input.ts';
 import { hasServers, withoutServers } from '../../../test/programs/databases/servers.ts';
 import { projectOf } from '../../../test/programs/process/projects.ts';
@@ -72,11 +72,10 @@ test.skipIf(!hasServers)(
 
 test('a worker keeps what it remembers while it runs variants of a scenario', async () => {
   const loaded = await load(`throw new Error('broken');`, {}, { clients: 1 });
-  await withWorkerPool(undefined, async (pool) => {
-    const { wallMs } = await runFully(loaded, '1', { pool });
-    await runFully({ ...loaded, scenario: { ...loaded.scenario, recoveryUs: 0 } }, '1', { pool });
-    expect((await runFully(loaded, '1', { pool })).wallMs).toBe(wallMs);
-  });
+  await using pool = new WorkerPool();
+  const { wallMs } = await runFully(loaded, '1', { pool });
+  await runFully({ ...loaded, scenario: { ...loaded.scenario, recoveryUs: 0 } }, '1', { pool });
+  expect((await runFully(loaded, '1', { pool })).wallMs).toBe(wallMs);
 });
 
 test('a first seed that fails is recorded when it is repeated, also while a sweep looks for near misses', async () => {
