@@ -2,6 +2,7 @@
 import { dirname } from 'node:path';
 import { inspect } from 'node:util';
 import { masked, noteProject } from '../programs/secrets/secrets.ts';
+import { isDiscard } from './calling-property.ts';
 import { callingLocation, type TestLocation } from './location.ts';
 
 /** Does the work of a function that tests call. Whatever that throws or rejects with is masked. */
@@ -11,7 +12,8 @@ export function calledByTest<Result>(work: (location: TestLocation) => Result): 
   noteProject('.');
   noteProject(dirname(location.file ?? '.'));
   const rethrow = (thrown: unknown): never => {
-    throw maskedThrown(thrown);
+    // Nobody sees a discard, and a property may have thousands.
+    throw isDiscard(thrown) ? thrown : maskedThrown(thrown);
   };
   try {
     const result = work(location);
@@ -24,7 +26,7 @@ export function calledByTest<Result>(work: (location: TestLocation) => Result): 
 /** Runners print all properties of an error, and those of its causes. The error keeps its identity. */
 function maskedThrown(thrown: unknown, seen = new Set<unknown>()): unknown {
   if (seen.has(thrown)) return thrown;
-  if (!(thrown instanceof Error)) {
+  if (!Error.isError(thrown)) {
     const data = masked(thrown);
     // `masked` does not look into maps and instances of classes, but runners do.
     const text = inspect(data, { depth: 20, maxArrayLength: null, maxStringLength: null, breakLength: 100 });

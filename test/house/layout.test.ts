@@ -68,6 +68,7 @@ test('each folder of tests belongs to a folder of the source, or tests skerry as
     'bench',
     'contract',
     'determinism',
+    'released',
     'endings',
     'house',
     'packages',

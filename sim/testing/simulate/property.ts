@@ -1,6 +1,5 @@
 /** Runs `simulate` inside a property of fast-check, which calls it again and again with other values. */
 import { getOrCreate } from '../../check/collections.ts';
-import { propertiesOf } from '../../check/plain.ts';
 import { isCalledByProperty } from '../calling-property.ts';
 import { vitestWorker } from '../current-test.ts';
 import type { TestLocation } from '../location.ts';
@@ -48,13 +47,4 @@ export function callingProperty<Plan>({ frames = [] }: TestLocation): Property<P
     () => new Map(),
   );
   return getOrCreate(ofTest, frames[0] ?? '', () => new Property());
-}
-
-const footprint = Symbol.for('fast-check/PreconditionFailure');
-
-export const isDiscard = (error: unknown): boolean => propertiesOf(error).footprint === footprint;
-
-/** Has fast-check generate other values instead, as `fc.pre(false)` does. */
-export function discard(): never {
-  throw Object.assign(new Error('this run has proved nothing'), { footprint, interruptExecution: false });
 }

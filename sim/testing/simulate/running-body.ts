@@ -14,10 +14,10 @@ import { type Incarnation, neverSettles } from '../../engine/world/machines/inca
 import { Crashed } from '../../programs/objects/crashed.ts';
 import { Objects } from '../../programs/objects/objects.ts';
 import type { RunningObject } from '../../programs/objects/running-object.ts';
+import { isDiscard } from '../calling-property.ts';
 import { type Arbitrary, type Draws, isArbitrary } from '../draws.ts';
 import { type RecordedCalls, TestCalls } from './calls.ts';
 import { seemsToLookUp } from './gaps.ts';
-import { isDiscard } from './property.ts';
 import type { Runner } from './runner.ts';
 import { connectTo, fetchFrom } from './scenario-clients.ts';
 import { ScriptedFaults } from './scripted-faults.ts';

@@ -2,6 +2,7 @@
 import { printableLines, traceLines } from '../../../reports/index.ts';
 import { masked } from '../../programs/secrets/secrets.ts';
 import type { Loaded } from '../../sweep/load/load.ts';
+import { discard } from '../calling-property.ts';
 import { print } from '../exits.ts';
 import type { TestLocation } from '../location.ts';
 import type { SavedFailures, TestCase } from '../saved-failures.ts';
@@ -9,7 +10,7 @@ import { seedInFocus } from '../seeds.ts';
 import { warningsOfPass } from '../warnings.ts';
 import { failureError, inconclusiveError } from './failure.ts';
 import { gapTexts, lastingGapTexts } from './gaps.ts';
-import { discard, discardedMax, type Property } from './property.ts';
+import { discardedMax, type Property } from './property.ts';
 import type { Runner } from './runner.ts';
 import { caseOf, isHopeless, type Search, type TestRun } from './search.ts';
 

@@ -1,5 +1,5 @@
 /** When a test passes, and what happens to a failure. */
-import { existsSync, writeFileSync } from 'node:fs';
+import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import * as fc from 'fast-check';
 import { describe, expect, onTestFinished, test, vi } from 'vitest';
 import type { Sim } from '../../../sim/testing/simulate/types.ts';
@@ -352,4 +352,39 @@ test('SKERRY_SEED runs one seed, and prints its events', async () => {
   const printed = log.mock.calls;
   log.mockRestore();
   expect([onRun.mock.calls.length, printed]).toEqual([1, [[expect.stringMatching(/^seed 17: passed\n/)]]]);
+});
+
+describe('a saved failure with drawn values', () => {
+  const drawing = (values: fc.Arbitrary<number>, bad: number) => (sim: Sim) =>
+    expect(sim.draw(values)).not.toBe(bad);
+
+  async function labWithFailure(): Promise<Lab> {
+    const lab = new Lab();
+    await lab.failure(calm, drawing(fc.constant(7), 7));
+    return lab;
+  }
+  const aboutValues = ({ warnings }: Lab) => warnings.filter((text) => text.includes('saved failure'));
+
+  test('passes quietly with the same values', async () => {
+    const lab = await labWithFailure();
+    await lab.simulate(calm, drawing(fc.constant(7), 0));
+    expect(aboutValues(lab)).toEqual([]);
+  });
+
+  test('does not pass in silence with other values', async () => {
+    const lab = await labWithFailure();
+    await lab.simulate(calm, drawing(fc.constant(8), 7));
+    expect(aboutValues(lab)).toEqual([expect.stringContaining('had the values 7, but passes with 8')]);
+  });
+
+  test('nor if its file is of format 1, which has no values', async () => {
+    const lab = await labWithFailure();
+    const { tests } = JSON.parse(readFileSync(lab.file, 'utf8'));
+    writeFileSync(
+      lab.file,
+      JSON.stringify(tests, (key, value) => (key === 'values' ? undefined : value)),
+    );
+    await lab.simulate(calm, drawing(fc.constant(8), 7));
+    expect(aboutValues(lab)).toEqual([expect.stringContaining('may have had other values')]);
+  });
 });
