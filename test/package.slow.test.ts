@@ -412,7 +412,12 @@ async function installAsGuideSays(project: Project, pattern: RegExp, more = ''):
 
 test.each([
   ['npm', /^npm install --save-dev \S+tgz$/, caching],
-  ['pnpm', /^pnpm .*tgz$/, `${caching} --strict-peer-dependencies --config.hoist=false`],
+  // That script is BullMQ's.
+  [
+    'pnpm',
+    /^pnpm .*tgz$/,
+    `${caching} --strict-peer-dependencies --config.hoist=false --allow-build=msgpackr-extract`,
+  ],
   ['yarn', /^yarn .*tgz$/, ''],
 ])(
   "%s installs it beside a program's older BullMQ, and it finds its peers",
