@@ -16,6 +16,9 @@ interface Schema {
   readonly additionalProperties?: Schema | boolean;
   readonly minimum?: number;
   readonly maximum?: number;
+  readonly exclusiveMinimum?: number;
+  readonly maxLength?: number;
+  readonly maxItems?: number;
   readonly $ref?: string;
   readonly $defs?: Readonly<Record<string, Schema>>;
 }
@@ -24,6 +27,8 @@ export interface ReferenceOf {
   readonly schema: Schema;
   /** The names of the kinds of fault. */
   readonly faults: readonly string[];
+  /** The limits that the schema cannot express: what is limited, and to how much. */
+  readonly limits: readonly (readonly [what: string, limit: string])[];
 }
 
 /** Types with a section of their own at the end of the page. */
@@ -54,7 +59,7 @@ const machineTitles = {
 /** Only skerry writes these maps, into failure files and regression tests, so their keys are left out. */
 const recorded = ['interrupt', 'expects'];
 
-export function reference({ schema, faults }: ReferenceOf): string {
+export function reference({ schema, faults, limits }: ReferenceOf): string {
   const { properties = {}, required = [] } = schema;
   const lines = [
     '# Scenario files',
@@ -108,6 +113,23 @@ export function reference({ schema, faults }: ReferenceOf): string {
     lines.push(`- *${title}*: ${definition.description ?? ''}`);
     if (name === 'Distribution') lines.push(...fields(definition, 1));
   }
+  lines.push(
+    '',
+    '## Files',
+    '',
+    'A scenario is YAML, JSON or a module. In a folder, skerry takes `*.yaml`, `*.yml`, `scenario.json`, `*.scenario.json` and `*.scenario.ts` for scenarios.',
+    'The name of anything built in may have any letter case: `protocol: Raft`. Keys may not.',
+    '',
+    'Every file that skerry reads is UTF-8, or UTF-16 with a byte-order mark, and its lines may end with LF, CRLF or CR.',
+    '',
+    '## Limits',
+    '',
+    'Input beyond a limit is refused as soon as it is read. The limits of single keys are listed with them.',
+    '',
+    '| what | at most |',
+    '|---|---|',
+    ...limits.map(([what, limit]) => `| ${what} | ${limit} |`),
+  );
   return `${lines.join('\n').replace(/\n{3,}/g, '\n\n')}\n`;
 }
 
@@ -177,17 +199,18 @@ function formatType(schema: Schema, s: '' | 's' = ''): string {
   if (forms !== undefined && properties === undefined)
     return oneOfThese(forms.map((form) => formatType(form, s)));
   if (prefixItems !== undefined) return `list of ${prefixItems.length} names`;
-  if (items !== undefined) return `list${s} of ${formatType(items, 's')}`;
+  if (items !== undefined)
+    return `list${s} of ${schema.maxItems === undefined ? '' : `up to ${schema.maxItems} `}${formatType(items, 's')}`;
   if (properties !== undefined) return `map${s}`;
   if (typeof additionalProperties === 'object') return `map${s} of ${formatType(additionalProperties, 's')}`;
   if (Array.isArray(type)) return oneOfThese(type.map((single: string) => formatType({ type: single }, s)));
   switch (type) {
     case 'string':
-      return 'text';
+      return schema.maxLength === undefined ? 'text' : `text up to ${schema.maxLength} characters`;
     case 'integer':
       return `integer${s}${range(schema)}`;
     case 'number':
-      return `number${s}`;
+      return `number${s}${range(schema)}`;
     case 'boolean':
       return `boolean${s}`;
     default:
@@ -199,10 +222,13 @@ function formatType(schema: Schema, s: '' | 's' = ''): string {
 const oneOfThese = (types: readonly string[]): string =>
   [...new Set(types)].join(', ').replace(/, (?=[^,]*$)/, ' or ');
 
-/** Limits from a million on only protect against typing errors. */
-function range({ minimum, maximum = Number.POSITIVE_INFINITY }: Schema): string {
-  if (minimum === undefined) return '';
-  return maximum < 1_000_000 ? ` from ${minimum} to ${maximum}` : ` from ${minimum}`;
+/** The bounds of all integers are left to the section on limits. */
+function range({ minimum, exclusiveMinimum, maximum }: Schema): string {
+  const [from, to] = [minimum, maximum].map((bound) =>
+    bound === undefined || Math.abs(bound) === Number.MAX_SAFE_INTEGER ? undefined : bound,
+  );
+  if (from !== undefined) return to === undefined ? ` from ${from}` : ` from ${from} to ${to}`;
+  return `${exclusiveMinimum === undefined ? '' : ` above ${exclusiveMinimum}`}${to === undefined ? '' : ` up to ${to}`}`;
 }
 
 /** `{}` in `oneOf`, where only the names of the keys matter. */

@@ -147,7 +147,7 @@ const layers: readonly Layer[] = [
   portable('sim/engine/explain', [...engine.slice(0, 6), 'sim/check']),
   portable('sim/engine', [...engine, 'sim/check'], interfaces),
 
-  layerAt('sim/platform', false, ['node:', 'sim/engine/scenario/problem.ts']),
+  layerAt('sim/platform', false, ['node:', 'sim/engine/scenario/problem.ts', 'encoding-sniffer']),
 
   onNode('sim/sandbox/guards', ['sim/engine/kernel']),
   onNode(

@@ -17,6 +17,7 @@ import { reference } from '../reports/reference.ts';
 import { catalogue } from '../scenarios/catalogue.ts';
 import { editorJsonSchema, faultPages, scenarioJsonSchema } from '../sim/engine/scenario/index.ts';
 import { withPlugins } from '../sim/sweep/load/plugins.ts';
+import { limits } from './limits.ts';
 import { namesSource } from './names.ts';
 
 const schema = scenarioJsonSchema(catalogue);
@@ -43,7 +44,7 @@ const reportSchema = JSON.parse(JSON.stringify(closedSchema), (key, value) =>
 const write = (file: string, value: unknown) => writeFileSync(file, `${JSON.stringify(value, null, 2)}\n`);
 write('schema.json', editorJsonSchema(await withPlugins(catalogue)));
 write('report.schema.json', reportSchema);
-writeFileSync('docs/reference/scenarios.md', reference({ schema, faults: [...faultPages.keys()] }));
+writeFileSync('docs/reference/scenarios.md', reference({ schema, faults: [...faultPages.keys()], limits }));
 const names = 'sim/testing/names/generated.ts';
 writeFileSync(names, namesSource(catalogue));
 

@@ -11,7 +11,8 @@ import type { Check, OptionValues } from '../../sim/engine/index.ts';
 
 const name = 'alerts';
 const unitsUs: Readonly<Record<string, number>> = { ms: 1_000, s: 1_000_000, m: 60_000_000 };
-const threshold = '^(above|below) (-?[0-9]+(?:[.][0-9]+)?)(?: for ([0-9]+)(ms|s|m))?$';
+const threshold =
+  '^(above|below) (-?[0-9]+(?:[.][0-9]+)?)(?: for ([0-9]+(?:[.][0-9]+)?) ?(?:(ms)|(s)(?:ecs?|econds?)?|(m)(?:ins?|inutes?)?))?$';
 
 interface Rule {
   /** The path of the number in the exposed state; `*` stands for any name. */
@@ -32,14 +33,15 @@ interface Excess {
 }
 
 function parseRule([number, text]: readonly [string, unknown]): Rule {
-  const [, side, limit, time = 0, unit = 's'] = new RegExp(threshold).exec(String(text))!;
+  const [, side, limit, time = 0, ...units] = new RegExp(threshold).exec(String(text))!;
+  const unit = units.find((found) => found !== undefined) ?? 's';
   const isAlarming = (value: number) => (side === 'above' ? value > Number(limit) : value < Number(limit));
   return {
     number,
     path: number.split('.'),
     text: String(text),
     isAlarming,
-    forUs: Number(time) * unitsUs[unit]!,
+    forUs: Math.round(Number(time) * unitsUs[unit]!),
   };
 }
 

@@ -12,8 +12,10 @@ export { shellWord } from '../platform/shell.ts';
 /** The number of seeds without --seed and --seeds, besides the pinned ones. */
 export const seedsDefault = 20;
 /** A sweep keeps an outcome for each seed in memory. */
-const seedsMax = 10_000_000;
-const jobsMax = 1024;
+export const seedsMax = 10_000_000;
+export const jobsMax = 1024;
+/** A timer of Node fires at once if it is set to more than 596 hours. */
+export const realHoursMax = 500;
 
 export function seedChoice(seed: string | undefined, seeds: string | undefined): SeedChoice {
   if (seed !== undefined) return { kind: 'one', seed };
@@ -90,8 +92,12 @@ export function jobCount(text: string | undefined): number {
   );
 }
 
-/** A positive duration of real time in milliseconds. */
-export function milliseconds(option: string, text: string | undefined): number | undefined {
+/** A positive duration in milliseconds. */
+export function milliseconds(
+  option: string,
+  text: string | undefined,
+  clock: 'real' | 'virtual' = 'real',
+): number | undefined {
   if (text === undefined) return undefined;
   const read = parseDuration(text);
   if (!read.ok) {
@@ -103,6 +109,11 @@ export function milliseconds(option: string, text: string | undefined): number |
     throw new UsageError(
       `${typed}${text} is too short: the time must be more than 0`,
       `For example: ${typed}60s`,
+    );
+  if (clock === 'real' && read.value > realHoursMax * 3_600_000_000)
+    throw new UsageError(
+      `${typed}${text} is too long: the time must be at most ${realHoursMax}h`,
+      `For example: ${typed}8h`,
     );
   return read.value / 1000;
 }

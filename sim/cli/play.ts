@@ -8,6 +8,7 @@ import { basename, parse, resolve, sep } from 'node:path';
 import { type ReportedFinding, wrapped } from '../../reports/index.ts';
 import type { CourseEntry } from '../../reports/page/lesson/lesson.ts';
 import { catalogue } from '../../scenarios/catalogue.ts';
+import { spelledAsKnown } from '../check/names/letter-case.ts';
 import { nearest } from '../check/names/nearest.ts';
 import { buildFinding } from '../engine/index.ts';
 import { joinPath } from '../platform/paths.ts';
@@ -17,6 +18,7 @@ import { writeWithFolder } from '../sandbox/modules/whole-file.ts';
 import { type LiveSite, serve } from '../sweep/live/server.ts';
 import { canBeLive, liveFailure, livePlayground } from '../sweep/live/sites.ts';
 import { isProtocolModule } from '../sweep/load/drafts.ts';
+import { isResultFile } from '../sweep/load/json-files.ts';
 import { expectsFailure, type Loaded } from '../sweep/load/load.ts';
 import { calmVariantOf, playgroundOf, playgroundOfModule } from '../sweep/load/playground.ts';
 import { builtInFolder } from '../sweep/load/scenario-names.ts';
@@ -124,7 +126,7 @@ async function prepare(target: string, playing: Playing): Promise<Playable> {
   const path = await writeLessons(target, given, folder, pool);
   if (path !== undefined) return { path };
   // With a seed, a failure file counts as a scenario.
-  const isFailure = /\.json$/i.test(target) && !given.flag('seed') && !given.flag('set');
+  const isFailure = isResultFile(target) && !given.flag('seed') && !given.flag('set');
   return (isFailure ? prepareFailure : preparePlayground)(target, playing);
 }
 
@@ -185,7 +187,7 @@ async function preparePlayground(target: string, playing: Playing): Promise<Play
     given.flag('seed') ||
     expectsFailure(loaded) ||
     resolve(loaded.file).startsWith(builtInFolder + sep) ||
-    catalogue.protocols.has(target);
+    catalogue.protocols.has(protocolName(target));
   const calm = wantsFaults ? undefined : calmVariantOf(loaded);
   // A seed may name a strategy, which would need faults.
   const runs = calm === undefined ? [asGiven] : [playedRun(calm, '1', '', pool), asGiven];
@@ -207,14 +209,16 @@ function playedRun(loaded: Loaded, seed: string, replay: string, pool: JobRunner
   return { loaded, seed, recorded: () => (recorded ??= record()) };
 }
 
+const protocolName = (target: string): string => spelledAsKnown(target, catalogue.protocols.keys());
+
 async function scenarioOf(target: string, set: readonly string[]): Promise<Loaded> {
   // Most protocols are called like the folder of their scenarios.
   const isFile = (await stat(target).catch(() => undefined))?.isFile() === true;
-  if (!(isFile ? await isProtocolModule(target) : catalogue.protocols.has(target))) {
+  if (!(isFile ? await isProtocolModule(target) : catalogue.protocols.has(protocolName(target)))) {
     await rejectMisnamed(target);
     return oneScenario(target, set, 'played');
   }
-  const loading = await (isFile ? playgroundOfModule : playgroundOf)(target, set);
+  const loading = await (isFile ? playgroundOfModule(target, set) : playgroundOf(protocolName(target), set));
   if (!loading.ok) throw badScenarios(loading.problems);
   return loading.loaded;
 }

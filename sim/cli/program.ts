@@ -1,6 +1,7 @@
 /** From argv to an exit code. yargs parses, validates, dispatches, and writes the help and the completions. */
 
 import yargs, { type Argv, type FallbackCompletionFunction } from 'yargs';
+import { spelledAsKnown } from '../check/names/letter-case.ts';
 import { CannotTell } from '../platform/cannot-tell.ts';
 import { version } from '../platform/installation.ts';
 import { badScenarios, UsageError } from '../platform/usage-error.ts';
@@ -180,7 +181,7 @@ function declare(parser: Argv, { name, takes, options, examples, details }: Comm
         ? { type: 'boolean', nargs: 0, describe: about }
         : { type: 'string', nargs: 1, describe: `<${value}> ${about}${repeatable ? ' (repeatable)' : ''}` }),
       ...(short && { alias: short }),
-      ...(choices && { choices }),
+      ...(choices && { choices, coerce: (given: unknown) => spelledAs(given, choices) }),
       ...(conflicts && { conflicts }),
       group: `${group ?? 'Options'}:`,
       hidden,
@@ -248,4 +249,10 @@ function reportError(error: unknown, argv: readonly string[], terminal: Terminal
   }
   sayInternalError(error instanceof Error ? (error.stack ?? error.message) : String(error), argv, terminal);
   return exitCodes.internal;
+}
+
+/** The value of an option with `choices`, or its values if it is repeated. */
+function spelledAs(given: unknown, choices: readonly string[]): unknown {
+  if (Array.isArray(given)) return given.map((value) => spelledAs(value, choices));
+  return typeof given === 'string' ? spelledAsKnown(given, choices) : given;
 }

@@ -82,9 +82,10 @@ export async function scenarioFiles(targets: readonly string[]): Promise<string[
 
 /** A built-in scenario or family, or else the scenario that reports call by this name. */
 async function scenariosNamed(target: string): Promise<string[]> {
-  const folder = `${target.replace(/\/$/, '')}/`;
+  const lower = target.toLowerCase();
+  const folder = `${lower.replace(/\/$/, '')}/`;
   const scenarios = await builtInScenarios();
-  const builtIn = scenarios.filter(({ name }) => name === target || name.startsWith(folder));
+  const builtIn = scenarios.filter(({ name }) => name === lower || name.startsWith(folder));
   return builtIn.length > 0 ? builtIn.map(({ file }) => file) : new ScenarioNames().filesNamed(target);
 }
 

@@ -1,7 +1,8 @@
 /** What a test runner tells about the test that is running. Only Vitest tells everything, and only while tests do not run concurrently. */
 
-import { existsSync, readFileSync } from 'node:fs';
+import { existsSync } from 'node:fs';
 import { getOrCreate } from '../check/collections.ts';
+import { readTextSync } from '../platform/text.ts';
 import { originalOf } from '../sandbox/guards/guards.ts';
 import { framesOf, whereIn } from '../sandbox/guards/nondeterminism.ts';
 import { near } from '../sandbox/modules/module-error.ts';
@@ -99,6 +100,6 @@ export function currentTest(location: TestLocation): CurrentTest {
 function nameInSource({ frames = [] }: TestLocation): string {
   const where = whereIn(framesOf(frames[0] ?? ''));
   if (where === undefined || !existsSync(where.file)) return 'a test';
-  const before = readFileSync(where.file, 'utf8').split('\n').slice(0, where.line).join('\n');
+  const before = readTextSync(where.file).split('\n').slice(0, where.line).join('\n');
   return [...before.matchAll(/\b(?:test|it)(?:\.\w+)*\(\s*(['"`])(.*?)\1/g)].at(-1)?.[2] ?? 'a test';
 }

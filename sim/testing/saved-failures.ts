@@ -1,11 +1,12 @@
 /** Keeps the failures of a test in `__skerry__` beside its file, for tests that no command can replay. They are meant to be committed. */
-import { existsSync, mkdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, renameSync, writeFileSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { z } from 'zod';
 import { newerFormat } from '../check/format-version.ts';
 import { isMap, propertiesOf } from '../check/plain.ts';
 import { withSlashes } from '../platform/paths.ts';
 import { sha256 } from '../platform/program-hash.ts';
+import { readTextSync } from '../platform/text.ts';
 import { masked, unmasked } from '../programs/secrets/secrets.ts';
 import type { CurrentTest } from './current-test.ts';
 import { type DrawnValues, isArbitrary } from './draws.ts';
@@ -145,7 +146,7 @@ export class SavedFailures<Plan> {
     if (!existsSync(this.file)) return Object.create(null);
     let stored: unknown;
     try {
-      stored = JSON.parse(readFileSync(this.file, 'utf8'));
+      stored = JSON.parse(readTextSync(this.file));
     } catch {
       // It is reported below.
     }

@@ -73,7 +73,7 @@ describe('jobs and times', () => {
     expect(jobCount(undefined)).toBe(availableParallelism()));
   test('--budget 1.5s', () => expect(milliseconds('budget', '1.5s')).toBe(1500));
 
-  test.each(['5', '0s', '-5s', '5 s', 'soon'])('--budget %s is refused', (text) =>
+  test.each(['5', '0s', '-5s', '5 weeks', 'soon'])('--budget %s is refused', (text) =>
     expect(() => milliseconds('budget', text)).toThrow(UsageError),
   );
 });

@@ -36,7 +36,7 @@ crashes, and 2 if the start or the set-up fails.`,
 
 async function tryOnce(given: ParsedArgs, { terminal }: CommandContext): Promise<ExitCode> {
   const [first = '', ...rest] = given.positional;
-  const isNamed = /^(?![A-Z]+ )[^{]*\.(ya?ml|[cm]?[jt]s)$/.test(first);
+  const isNamed = /^(?![A-Z]+ |\/.*\.json$)[^{]*\.(ya?ml|json|[cm]?[jt]s)$/.test(first);
   if (!isNamed && !existsSync(defaultScenario))
     throw new UsageError(
       `there is no ${defaultScenario} here`,

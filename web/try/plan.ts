@@ -1,5 +1,5 @@
 /** Turns a scenario and the arguments of `skerry try` into a workload. The scenario needs nothing but its machines. */
-import { existsSync, readFileSync } from 'node:fs';
+import { existsSync } from 'node:fs';
 import { dirname } from 'node:path';
 import {
   check,
@@ -14,7 +14,7 @@ import {
   requestIssues,
   requestKeys,
 } from '../../plugin-api/engine.ts';
-import { badScenarios, UsageError } from '../../plugin-api/node.ts';
+import { badScenarios, textIn, UsageError } from '../../plugin-api/node.ts';
 import {
   type Loaded,
   learntFileOf,
@@ -105,8 +105,8 @@ export async function planTry(file: string, requests: readonly string[]): Promis
 
 /** The scenario with all that it extends, except a learnt file that has not been written yet. */
 async function draftOf(file: string): Promise<Draft> {
-  if (!/\.ya?ml$/.test(file)) return readDraft(file);
-  const draft = readYaml(readFileSync(file, 'utf8'), file);
+  if (!/\.(ya?ml|json)$/.test(file)) return readDraft(file);
+  const draft = readYaml(textIn(file), file);
   return withBases(
     draft,
     dirname(file),

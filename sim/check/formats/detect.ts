@@ -15,8 +15,8 @@ const linesMax = 100;
 
 export function headOf(text: string, isMaelstrom = false): FileHead {
   const lines: string[] = [];
-  for (const line of text.replace(/^\uFEFF/, '').split('\n', linesMax * 4)) {
-    if (line.trim() !== '' && !/^\s*;/.test(line)) lines.push(line.replace(/\r$/, ''));
+  for (const line of text.split('\n', linesMax * 4)) {
+    if (line.trim() !== '' && !/^\s*;/.test(line)) lines.push(line);
     if (lines.length === linesMax) break;
   }
   return { lines, isMaelstrom };

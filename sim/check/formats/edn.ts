@@ -13,7 +13,7 @@
  * | tagged values, such as `#inst "…"` | the value without its tag |
  */
 import { canonical } from '../plain.ts';
-import { depthMax } from './exact-json.ts';
+import { historyLimits } from './limits.ts';
 
 /** A text that is not EDN. */
 export class EdnError extends Error {
@@ -51,9 +51,6 @@ export interface EdnListener {
 
 /** Thrown and caught internally: the form continues in the next piece. */
 const incomplete = Symbol('incomplete');
-
-/** A longer form must have lost its closing bracket. */
-const formLengthMax = 1 << 24;
 
 const [tab, newline, space, quote, hash, comma, semicolon, backslash] = [9, 10, 32, 34, 35, 44, 59, 92];
 const [roundOpen, roundClose, squareOpen, squareClose, curlyOpen, curlyClose] = [40, 41, 91, 93, 123, 125];
@@ -176,7 +173,7 @@ export class EdnReader {
         } else {
           this.#reset(before);
           const length = this.#text.length - this.#at;
-          if (!this.#isLast && length < formLengthMax) {
+          if (!this.#isLast && length < historyLimits.formLength) {
             // Reading the form again with every piece would take quadratic time.
             this.#lengthNeeded = length * 2;
             return;
@@ -264,15 +261,15 @@ export class EdnReader {
         // The comment may continue in the next piece.
         if (end === -1 && !this.#isLast) break;
         at = end === -1 ? text.length : end - 1;
-      } else if (!isSpace(code) && code !== 0xfeff) break;
+      } else if (!isSpace(code)) break;
     }
     this.#at = at;
   }
 
   /** Reads the next form. */
   #form(): unknown {
-    if (this.#depth >= depthMax)
-      throw this.#wrong(`more than ${depthMax} brackets are open`, 'expected fewer');
+    if (this.#depth >= historyLimits.depth)
+      throw this.#wrong(`more than ${historyLimits.depth} brackets are open`, 'expected fewer');
     this.#depth++;
     const value = this.#anyForm();
     this.#depth--;

@@ -1,8 +1,6 @@
 /** JSON whose whole numbers keep all of their digits. */
 import { Unreadable } from './findings.ts';
-
-/** Values that are nested more deeply would overflow the stack of whatever compares or shows them. */
-export const depthMax = 200;
+import { historyLimits } from './limits.ts';
 
 /**
  * Like `JSON.parse`, but whole numbers that are too large for a number become strings, so that different ones stay
@@ -12,8 +10,8 @@ export const depthMax = 200;
  */
 export function parseExactly(text: string): unknown {
   const value: unknown = JSON.parse(text);
-  if (text.length > 2 * depthMax && isDeeper(value, depthMax)) {
-    throw new Unreadable(`more than ${depthMax} brackets are open`, 'expected fewer');
+  if (text.length > 2 * historyLimits.depth && isDeeper(value, historyLimits.depth)) {
+    throw new Unreadable(`more than ${historyLimits.depth} brackets are open`, 'expected fewer');
   }
   return mayHaveLongInteger(text) ? JSON.parse(text.replace(stringOrLongInteger, quotedIfUnsafe)) : value;
 }

@@ -39,7 +39,7 @@ export const jsonLines: Format = {
   reader: (recording) =>
     readerByHead(/\S/, (head) => {
       const reader = new JsonLines(recording, firstList.exec(head)?.[1]);
-      if (/^\uFEFF?\s*\[/.test(head)) return listReader(recording, reader);
+      if (/^\s*\[/.test(head)) return listReader(recording, reader);
       return new Lines((line, number) => reader.line(line, number));
     }),
 };
@@ -48,7 +48,7 @@ export const jsonLines: Format = {
 const isJsonList = (lines: readonly string[]): boolean => /^\s*\[\s*\{\s*"/.test(lines.slice(0, 3).join(' '));
 
 /** The first list of objects inside an object, with its name. */
-const firstList = /^\uFEFF?\s*\{[^[\]]*"([a-z_]\w*)"\s*:\s*\[\s*\{/i;
+const firstList = /^\s*\{[^[\]]*"([a-z_]\w*)"\s*:\s*\[\s*\{/i;
 
 function listReader({ findings }: HistoryRecording, reader: JsonLines): FormatReader {
   const list = new JsonList((text, line, column) => reader.line(text, line, column));
@@ -168,7 +168,7 @@ class JsonLines {
 function parseObject(text: string): Fields {
   let value: unknown;
   try {
-    value = parseExactly(text.startsWith('\uFEFF') ? text.slice(1) : text);
+    value = parseExactly(text);
   } catch (error) {
     throw error instanceof SyntaxError ? syntaxProblem(error, text) : error;
   }

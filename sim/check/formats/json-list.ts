@@ -1,4 +1,5 @@
 /** Splits a JSON list into its items, without reading all of it at once. */
+import { historyLimits, TooLong } from './limits.ts';
 
 /** @param onItem gets the text of an item, and the line and column (from 1) at which it begins */
 type OnItem = (text: string, line: number, column: number) => void;
@@ -6,7 +7,7 @@ type OnItem = (text: string, line: number, column: number) => void;
 const [quote, backslash, newline, comma] = [34, 92, 10, 44];
 const opening = new Set([91, 123]);
 const closing = new Set([93, 125]);
-const blank = new Set([32, 9, 13, newline, comma, 0xfeff]);
+const blank = new Set([32, 9, newline, comma]);
 
 export class JsonList {
   readonly #onItem: OnItem;
@@ -53,7 +54,9 @@ export class JsonList {
         this.#column = 1;
       } else this.#column++;
     }
-    if (this.#begin !== undefined) this.#text += piece.slice(from);
+    if (this.#begin === undefined) return;
+    this.#text += piece.slice(from);
+    if (this.#text.length > historyLimits.lineLength) throw new TooLong('item', this.#begin.line);
   }
 
   /** Ends the text. Returns the line of the item that is incomplete; undefined if the list was closed. */

@@ -1,5 +1,4 @@
-/** A line that is longer than this many characters does not belong to a history. */
-const lineLengthMax = 1 << 26;
+import { historyLimits, TooLong } from './limits.ts';
 
 /** Splits the pieces of a text into lines, without their line breaks, and passes each on with its number from 1. */
 export class Lines {
@@ -20,7 +19,7 @@ export class Lines {
       from = end + 1;
     }
     this.#rest += from === 0 ? text : text.slice(from);
-    if (this.#rest.length > lineLengthMax) this.end();
+    if (this.#rest.length > historyLimits.lineLength) this.end();
   }
 
   /** Passes on the last line, even if it has no line break. */
@@ -31,6 +30,7 @@ export class Lines {
 
   #line(line: string): void {
     this.#number++;
-    this.#onLine(line.endsWith('\r') ? line.slice(0, -1) : line, this.#number);
+    if (line.length > historyLimits.lineLength) throw new TooLong('line', this.#number);
+    this.#onLine(line, this.#number);
   }
 }

@@ -1,11 +1,13 @@
 /** Reads histories in any format, from pieces of text. */
 
 import type { Operation } from '../history.ts';
+import { spelledAsKnown } from '../names/letter-case.ts';
 import { withSuggestion } from '../names/nearest.ts';
 import { detected, formats, headOf } from './detect.ts';
 import type { HistoryProblem } from './findings.ts';
 import type { Format, FormatOptions, FormatReader } from './format.ts';
 import { jsonLines } from './json-lines.ts';
+import { TooLong } from './limits.ts';
 import { HistoryRecording, type Recorded } from './recording.ts';
 
 /** Options for `readHistory`. */
@@ -47,12 +49,13 @@ export class HistoryReader {
   #reader: FormatReader | undefined;
   #head = '';
   #isOver = false;
+  #endsWithReturn = false;
 
   /** @throws RangeError if there is no such format */
   constructor(options: ReadOptions = {}) {
     this.#options = options;
     if (options.format === undefined) return;
-    const format = formats.get(options.format);
+    const format = formats.get(spelledAsKnown(options.format, formats.keys()));
     if (format === undefined) {
       throw new RangeError(
         `there is no format ${withSuggestion(options.format, formats.keys())}; the formats are ${[...formats.keys()].join(', ')}`,
@@ -71,9 +74,10 @@ export class HistoryReader {
     return this.#recording.operationCount;
   }
 
-  push(text: string): void {
-    if (!this.wantsMore) return;
-    if (this.#reader !== undefined) this.#reader.push(text);
+  push(piece: string): void {
+    if (!this.wantsMore || piece === '') return;
+    const text = this.#withLineFeeds(piece);
+    if (this.#reader !== undefined) this.#read(text);
     else {
       this.#head += text;
       if (this.#head.length >= headLength) this.#detect();
@@ -89,6 +93,23 @@ export class HistoryReader {
     return historyFrom(this.#recording.end(), this.#format?.name);
   }
 
+  /** The formats only know `\n`. The two characters of a `\r\n` may be in different pieces. */
+  #withLineFeeds(piece: string): string {
+    const text = this.#endsWithReturn && piece.startsWith('\n') ? piece.slice(1) : piece;
+    this.#endsWithReturn = piece.endsWith('\r');
+    return text.includes('\r') ? text.replace(/\r\n?/g, '\n') : text;
+  }
+
+  #read(text: string): void {
+    try {
+      this.#reader?.push(text);
+    } catch (error) {
+      if (!(error instanceof TooLong)) throw error;
+      this.#isOver = true;
+      this.#recording.findings.add(error.line, error.message, 'expected one operation per line');
+    }
+  }
+
   #detect(): void {
     const head = headOf(this.#head, this.#options.isMaelstrom);
     const format = detected(head);
@@ -96,7 +117,7 @@ export class HistoryReader {
     this.#head = '';
     if (format !== undefined) {
       this.#begin(format);
-      this.#reader?.push(text);
+      this.#read(text);
       return;
     }
     this.#isOver = true;
@@ -121,7 +142,8 @@ const start = (line: string): string => JSON.stringify(line.length <= 40 ? line 
 /** Parses the full text of a history file. Problems in the text are reported in the result's `findings`. */
 export function readHistory(text: string, options: ReadOptions = {}): RecordedHistory {
   const reader = new HistoryReader(options);
-  reader.push(text);
+  // A caller's `readFile(path, 'utf8')` leaves a byte-order mark in the text.
+  reader.push(text.replace(/^\uFEFF/, ''));
   return reader.end();
 }
 

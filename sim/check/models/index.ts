@@ -1,6 +1,7 @@
 /** The built-in models. */
 
 import { HistoryError, type Operation } from '../history.ts';
+import { spelledAsKnown } from '../names/letter-case.ts';
 import { withSuggestion } from '../names/nearest.ts';
 import { counter } from './counter.ts';
 import { risingIds, uniqueIds } from './ids.ts';
@@ -42,7 +43,7 @@ export const models: ReadonlyMap<string, Model> = new Map(
 
 /** @throws RangeError listing all models if none has this name */
 export function modelNamed(name: string): Model {
-  const model = models.get(name);
+  const model = models.get(spelledAsKnown(name, models.keys()));
   if (model !== undefined) return model;
   throw new RangeError(
     `there is no model ${withSuggestion(name, models.keys())}; the models are ${[...models.keys()].join(', ')}`,

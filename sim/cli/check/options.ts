@@ -1,6 +1,7 @@
 /** Turns the options of all checkers into options of `skerry check`. */
 import { checkerOptionText } from '../../../reports/commands/check.ts';
 import { type Checker, type CheckerOption, checkers } from '../../check/checkers.ts';
+import { spelledAsKnown } from '../../check/names/letter-case.ts';
 import { parseDuration } from '../../engine/scenario/notation/units.ts';
 import { UsageError } from '../../platform/usage-error.ts';
 import { near, quoted, sentence, shellWord } from '../arguments.ts';
@@ -90,7 +91,7 @@ function valueFrom(flag: string, option: CheckerOption, text: string): unknown {
       throw new UsageError(`--${flag}: ${message}`, hint && sentence(hint));
     }
     case 'choice':
-      if (option.of.includes(text)) return text;
+      if (option.of.includes(spelledAsKnown(text, option.of))) return spelledAsKnown(text, option.of);
       throw new UsageError(
         `--${flag} must be one of ${option.of.join(', ')}, not ${quoted(text)}`,
         near(text, option.of),

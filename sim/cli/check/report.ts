@@ -3,6 +3,7 @@
 import type { CheckReport } from '../../../reports/commands/check.ts';
 import { type Checker, checkers } from '../../check/checkers.ts';
 import { formatFinding } from '../../check/formats/findings.ts';
+import { spelledAsKnown } from '../../check/names/letter-case.ts';
 import { formatProblem } from '../../engine/scenario/problem.ts';
 import { version } from '../../platform/installation.ts';
 import { UsageError } from '../../platform/usage-error.ts';
@@ -16,7 +17,8 @@ import { near, quoted } from '../arguments.ts';
  * @throws UsageError there is no such checker, or the module cannot be loaded
  */
 export async function checkerGiven(name: string): Promise<Checker> {
-  if (checkers.has(name)) return checkers.get(name)!;
+  const known = checkers.get(spelledAsKnown(name, checkers.keys()));
+  if (known !== undefined) return known;
   if (!isModelFile(name)) {
     const names = [...checkers.keys()];
     throw new UsageError(

@@ -1,6 +1,7 @@
 /** `skerry cluster drive`: runs the clients of a workload against real servers, and records a history. */
 import { type DriveReport, driveData, driveText, duration, grouped } from '../../../reports/index.ts';
 import { catalogue } from '../../../scenarios/catalogue.ts';
+import { spelledAsKnown } from '../../check/names/letter-case.ts';
 import {
   checkers,
   type HistoryEvent,
@@ -178,7 +179,7 @@ function workloadNamed({ protocol, catalogue }: Chosen, name: string | undefined
     if (usual !== undefined) return usual;
     throw new UsageError(has);
   }
-  const workload = catalogue.workloads.get(name);
+  const workload = catalogue.workloads.get(spelledAsKnown(name, catalogue.workloads.keys()));
   if (workload === undefined) {
     const hint = hintFor(
       name,

@@ -1,8 +1,8 @@
 /** The options of `serve`, `drive` and `state` that protect connections. */
-import { readFile } from 'node:fs/promises';
 import { createSecureContext } from 'node:tls';
 import { secretLengthMin } from '../../../protocols/node/handshake.ts';
 import type { TlsOptions } from '../../../protocols/node-host.ts';
+import { readText } from '../../platform/text.ts';
 import { fileTrouble, UsageError } from '../../platform/usage-error.ts';
 import type { Command, ParsedArgs } from '../command.ts';
 
@@ -62,7 +62,7 @@ export async function loadSecurity(given: ParsedArgs): Promise<Security> {
 async function contentOf(given: ParsedArgs, name: string): Promise<string | undefined> {
   const file = given.text(name);
   if (file === undefined) return undefined;
-  return await readFile(file, 'utf8').catch((error: unknown) => {
+  return await readText(file).catch((error: unknown) => {
     throw new UsageError(`--${name}: ${file} cannot be read: ${fileTrouble(error)}`);
   });
 }

@@ -1,6 +1,5 @@
 /** The entries of `skerry list`, each with its page. */
 
-import { readFile } from 'node:fs/promises';
 import { checkerOptionText } from '../../../reports/index.ts';
 import { notGuaranteedLines } from '../../../reports/words/guarantees.ts';
 import { capitalized } from '../../../reports/words/sentences.ts';
@@ -20,6 +19,7 @@ import {
 } from '../../engine/index.ts';
 import { timingOfCheck } from '../../engine/scenario/catalogue/check-timing.ts';
 import { byDefault, checkNamesIn, guaranteesOf, ownWorkloadOf } from '../../engine/scenario/guarantees.ts';
+import { readText } from '../../platform/text.ts';
 import { loadScenario } from '../../sweep/load/load.ts';
 import { type BuiltInScenario, builtInScenarios } from '../../sweep/load/scenario-files.ts';
 import { dashed } from '../check/options.ts';
@@ -108,7 +108,7 @@ const scenarioEntry = ({ name, file }: BuiltInScenario): ListEntry => ({
   page: async ({ palette }) => [
     palette.strong(file),
     '',
-    (await readFile(file, 'utf8')).trimEnd(),
+    (await readText(file)).trimEnd(),
     '',
     `Run it: ${palette.command(`skerry run ${name}`)}`,
   ],

@@ -1,4 +1,6 @@
 /** `skerry list`: everything that is built in, from an overview down to the page of one entry. */
+
+import { spelledAsKnown } from '../../check/names/letter-case.ts';
 import { listed } from '../../engine/index.ts';
 import { UsageError } from '../../platform/usage-error.ts';
 import { near, quoted } from '../arguments.ts';
@@ -42,14 +44,15 @@ const columnsDefault = 80;
 
 async function listCommand(given: ParsedArgs, { terminal }: CommandContext): Promise<ExitCode> {
   const [first, second] = given.positional;
-  const kind = first !== undefined && Object.hasOwn(kinds, first) ? first : undefined;
+  const kind =
+    first !== undefined && Object.hasOwn(kinds, first.toLowerCase()) ? first.toLowerCase() : undefined;
   given.atMost(kind === undefined ? 1 : 2);
   const name = (kind === undefined ? first : second)?.replace(/\/$/, '');
   const entries = (await allEntries()).filter((entry) => kind === undefined || entry.kind === kind);
   const general = entries.filter(isGeneral);
   const lines =
     name !== undefined
-      ? await lookUp(name, kind, entries, terminal)
+      ? await lookUp(spelledAsKnown(name, namesOf(entries)), kind, entries, terminal)
       : kind !== undefined
         ? await kindLines(kind, general, terminal)
         : overview(general, terminal);

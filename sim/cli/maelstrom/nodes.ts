@@ -1,5 +1,6 @@
 /** Jepsen's flags that name the nodes. Simulated nodes have names of their own, so only the number counts. */
-import { readFileSync } from 'node:fs';
+
+import { readTextSync } from '../../platform/text.ts';
 import { fileTrouble, UsageError } from '../../platform/usage-error.ts';
 import type { ParsedArgs } from '../command.ts';
 
@@ -11,7 +12,7 @@ export function nodeCountOf(given: ParsedArgs): number {
 
 function namesIn(file: string | undefined): string {
   try {
-    return file === undefined ? '' : readFileSync(file, 'utf8');
+    return file === undefined ? '' : readTextSync(file);
   } catch (error) {
     throw new UsageError(`--nodes-file ${file} could not be read: ${fileTrouble(error)}`);
   }

@@ -3,6 +3,7 @@ import { dirname } from 'node:path';
 import { catalogue } from '../../../scenarios/catalogue.ts';
 import { serviceHost } from '../../../scenarios/maelstrom/services.ts';
 import { topologies } from '../../../scenarios/maelstrom/topology.ts';
+import { spelledAsKnown } from '../../check/names/letter-case.ts';
 import { faultKinds } from '../../engine/scenario/faults/kinds.ts';
 import { numbered } from '../../engine/scenario/hosts.ts';
 import { relativePath } from '../../platform/paths.ts';
@@ -170,7 +171,8 @@ function formatNetwork(nodes: number, ms: number, shape = 'constant'): string[] 
 }
 
 function nameOf(option: string, name: string, known: readonly string[]): string {
-  if (known.includes(name)) return name;
+  const spelling = spelledAsKnown(name, known);
+  if (known.includes(spelling)) return spelling;
   throw new UsageError(
     `--${option} does not accept ${quoted(name)}`,
     near(name, known),

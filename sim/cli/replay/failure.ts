@@ -10,6 +10,7 @@ import { badScenarios, UsageError } from '../../platform/usage-error.ts';
 import { ModuleError, near } from '../../sandbox/modules/module-error.ts';
 import { FailureFileError, hasSameProgram } from '../../sweep/findings/failure-file.ts';
 import { engineOverride } from '../../sweep/load/engine-override.ts';
+import { isResultFile } from '../../sweep/load/json-files.ts';
 import { expectsFailure, loadFailure, loadScenario } from '../../sweep/load/load.ts';
 import { blamed } from '../../sweep/runner/blame.ts';
 import { FailurePreview } from '../../sweep/runner/preview.ts';
@@ -40,7 +41,7 @@ export async function loadSubject(
   { pool, signal }: CommandContext,
 ): Promise<NamedRun> {
   const { set = [] } = given;
-  if (/\.json$/i.test(target) && given.seed === undefined && set.length === 0) {
+  if (isResultFile(target) && given.seed === undefined && set.length === 0) {
     const { failure, original } = await loadFailure(target).catch(explained);
     return { loaded: original, seed: failure.seed, words: shellWord(target), failure };
   }

@@ -17,6 +17,7 @@ import { identify } from '../../sweep/findings/identity.ts';
 import { withEvidenceOf } from '../../sweep/findings/plugin.ts';
 import { saveRegression } from '../../sweep/findings/regression-file.ts';
 import { loadAcceptedFindings } from '../../sweep/load/accepted-findings.ts';
+import { isResultFile } from '../../sweep/load/json-files.ts';
 import type { Loaded } from '../../sweep/load/load.ts';
 import { baseOf } from '../../sweep/load/regression-base.ts';
 import { mergeReports } from '../../sweep/runner/merge.ts';
@@ -190,7 +191,7 @@ async function accept(given: ParsedArgs, context: CommandContext): Promise<ExitC
   for (const target of given.positional) {
     if (given.flag('seed') || (await isFailureFile(target)))
       findings.push(...(await findingOf(target, given, context)));
-    else (/\.json$/i.test(target) ? reports : scenarios).push(target);
+    else (isResultFile(target) ? reports : scenarios).push(target);
   }
   const { results } = await mergeReports(reports, acceptedFindings);
   const vague = results

@@ -4,6 +4,7 @@ import type { CounterexampleStep } from '../../engine/explain/candidates.ts';
 import type { MessagePassage, RunPoint } from '../../engine/explain/steps.ts';
 import type { TraceEvent } from '../../engine/index.ts';
 import type { Moment } from '../../engine/run/observing/tap.ts';
+import { parseDuration } from '../../engine/scenario/notation/units.ts';
 import { UsageError } from '../../platform/usage-error.ts';
 import { milliseconds } from '../arguments.ts';
 
@@ -17,7 +18,9 @@ export type IsReached = (now: Moment) => boolean;
 /** @throws UsageError the text is neither a whole number nor a time */
 export function parsePausePlace(text: string): PausePlace {
   if (/^\d+$/.test(text)) return { type: 'event', seq: Number(text) };
-  return { type: 'time', atUs: /^0m?s$/.test(text) ? 0 : Math.round(milliseconds('pause-at', text)! * 1000) };
+  const reading = parseDuration(text);
+  const isZero = reading.ok && reading.value === 0;
+  return { type: 'time', atUs: isZero ? 0 : Math.round(milliseconds('pause-at', text, 'virtual')! * 1000) };
 }
 
 /**

@@ -112,7 +112,7 @@ async function replayCommand(given: ParsedArgs, context: CommandContext): Promis
     );
   }
   const watchdogMs = milliseconds('budget event', given.text('budget event'));
-  const untilMs = milliseconds('until', given.text('until'));
+  const untilMs = milliseconds('until', given.text('until'), 'virtual');
   const budget = parseShrinkCost(given, 'budget');
   const place = given.flag('pause-at') ? parsePausePlace(given.text('pause-at')!) : undefined;
   if (await showIfOnlyInTest(target, context)) return exitCodes.inconclusive;

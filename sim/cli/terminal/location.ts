@@ -1,11 +1,12 @@
 /** The line to which an annotation points. */
-import { existsSync, readFileSync, realpathSync } from 'node:fs';
+import { existsSync, realpathSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { conflictingLines } from '../../../reports/requests/table.ts';
 import { expectedIn, type Report, type Result } from '../../../reports/result.ts';
 import type { Outcome, SourceLocation } from '../../engine/index.ts';
 import { isInFolder, relativePath } from '../../platform/paths.ts';
+import { readTextSync } from '../../platform/text.ts';
 
 type Location = NonNullable<Result['location']>;
 
@@ -59,7 +60,7 @@ function locate({ sweep, scenario }: Result, outcome: Outcome | undefined): Loca
     ...(scenario.expect.verdict === 'failed' ? [key('expect')] : []),
     ...['checks', 'workload', 'protocol', 'machines', 'extends'].map(key),
   ];
-  const lines = existsSync(sweep.file) ? readFileSync(sweep.file, 'utf8').split('\n') : [];
+  const lines = existsSync(sweep.file) ? readTextSync(sweep.file).split('\n') : [];
   const [start = 0] = patterns
     .map((pattern) => lines.findIndex((line) => pattern.test(line)))
     .filter((at) => at >= 0);

@@ -1,6 +1,6 @@
 /** The routes in an application's OpenAPI document, which may be invalid or out of date. */
-import { readFileSync } from 'node:fs';
 import { parse } from 'yaml';
+import { readTextSync } from '../../platform/text.ts';
 import { unguarded } from '../../sandbox/guards/guards.ts';
 import { guesses } from '../guesses.ts';
 import { shapeOf } from './paths.ts';
@@ -63,9 +63,7 @@ async function documentOf({ ask, routes, objectsWith }: RunningApplication): Pro
     .filter((value) => value.info !== undefined && isDocument(value))
     .sort((left, right) => size(right) - size(left));
   const files = ['.', ...guesses.documentFolder.values].flatMap(documentsIn);
-  return (
-    held ?? unguarded(() => readEach(files, (file) => parse(readFileSync(file, 'utf8')))).find(isDocument)
-  );
+  return held ?? unguarded(() => readEach(files, (file) => parse(readTextSync(file)))).find(isDocument);
 }
 
 /** Reads OpenAPI 3, and Swagger 2.0, in which bodies are parameters and most parameters are their own schema. */

@@ -28,7 +28,6 @@ import { ownFolders } from './project-files.ts';
 import {
   codeIn,
   describesCluster,
-  documentIn,
   headlineOfProject,
   readmeFile,
   readmeText,
@@ -155,7 +154,7 @@ export async function* clusterStarts(
       yield* clusterOf(relativePath('.', launcher.entry!), distinctStarts(launched));
     }
     const nodes = starts.filter((start) => !launchers.includes(start) || hasTwin(start, starts));
-    const walkthroughs = /\.md$/i.test(source) ? walkthroughsIn(documentIn(source)) : [];
+    const walkthroughs = /\.md$/i.test(source) ? walkthroughsIn(textIn(source)) : [];
     const parts = walkthroughs.flatMap((part) => {
       const keys = startsIn(part, '.', programs).map(keyOf);
       const isInPart = (node: Start) => keys.includes(keyOf(node));
@@ -204,7 +203,7 @@ export const listsNodes = (path: string): boolean =>
 function scriptsNamedBy(named: string, programs: ProjectPrograms): Script[] {
   if (!listsNodes(named)) return [{ source: named, script: named }];
   if (!/\.md$/i.test(named)) return scriptsIn(named, programs);
-  return [{ source: named, script: codeIn(documentIn(named)).join('\n') }];
+  return [{ source: named, script: codeIn(textIn(named)).join('\n') }];
 }
 
 /** A container that runs a program of the project in another language than JavaScript. */

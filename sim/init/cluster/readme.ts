@@ -1,9 +1,9 @@
 /** What the documents of a project say about starting and using it. */
 
-import { existsSync, readdirSync, readFileSync } from 'node:fs';
+import { existsSync, readdirSync } from 'node:fs';
 import { parsed } from '../../http/messages.ts';
 import { joinPath } from '../../platform/paths.ts';
-import { isFile, manifestIn } from '../../programs/commands/files.ts';
+import { isFile, manifestIn, textIn } from '../../programs/commands/files.ts';
 import { takeOption } from '../../programs/commands/shell.ts';
 import { commandsOf, unquoted } from './shell-script.ts';
 import { isForClients, words } from './words.ts';
@@ -16,13 +16,7 @@ export const readmeFile = (): string | undefined =>
   readmesIn('.')[0] ?? (existsSync('../.git') && !existsSync('.git') ? readmesIn('..')[0] : undefined);
 
 /** Empty if there is no README. */
-export const readmeText = (): string => documentIn(readmeFile() ?? 'README.md');
-
-/** Like `textIn`, for a file that may have been saved on Windows. */
-export function documentIn(file: string): string {
-  const bytes = isFile(file) ? readFileSync(file) : Buffer.of();
-  return bytes.toString(bytes[0] === 0xff ? 'utf16le' : 'utf8').replaceAll('\r\n', '\n');
-}
+export const readmeText = (): string => textIn(readmeFile() ?? 'README.md');
 
 /**
  * Extracts the code from Markdown: fenced blocks (even an unclosed last one), indented blocks, inline commands, and commands on bare lines.

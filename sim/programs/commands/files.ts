@@ -6,7 +6,6 @@ import {
   existsSync,
   openSync,
   readdirSync,
-  readFileSync,
   readSync,
   realpathSync,
   statSync,
@@ -14,6 +13,7 @@ import {
 import { basename, dirname, join, resolve } from 'node:path';
 import { hintFor, nearest } from '../../check/names/nearest.ts';
 import { joinPath, relativePath } from '../../platform/paths.ts';
+import { readTextSync } from '../../platform/text.ts';
 import { near } from '../../sandbox/modules/module-error.ts';
 import type { Untyped } from '../../sandbox/modules/node-internals.ts';
 import { foldersFrom, Resolver } from '../../sandbox/modules/resolver.ts';
@@ -21,7 +21,7 @@ import { CommandError } from './shell.ts';
 
 export const isFile = (path: string): boolean => existsSync(path) && statSync(path).isFile();
 export const isFolder = (path: string): boolean => existsSync(path) && statSync(path).isDirectory();
-export const textIn = (path: string): string => (isFile(path) ? readFileSync(path, 'utf8') : '');
+export const textIn = (path: string): string => (isFile(path) ? readTextSync(path) : '');
 
 /** The first bytes of a file, as Latin-1. */
 export function headOf(file: string): string {

@@ -1,8 +1,9 @@
 /** Runs the `init` of a database. The result is an image, from which every run starts. */
 
-import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs';
+import { existsSync, readdirSync, statSync } from 'node:fs';
 import { extname, join, resolve } from 'node:path';
 import type { DatabaseSpec, InitProgram } from '../../engine/scenario/machines/spec.ts';
+import { readTextSync } from '../../platform/text.ts';
 import { ModuleError, near } from '../../sandbox/modules/module-error.ts';
 import { type Dialect, QueryError, ScriptError } from './dialect.ts';
 import { type DatabaseEngine, DatabaseError, type Image } from './engine.ts';
@@ -33,14 +34,7 @@ export function readSteps(
     if (isProgram) return [{ run: step, args: [], env: {} }];
     return filesAt(resolve(from, step), dialect.scriptEnding).map((file) => ({
       file,
-      text: partForDatabase(
-        upPart(
-          readFileSync(file, 'utf8')
-            .replace(/^\uFEFF/, '')
-            .replaceAll('\r\n', '\n'),
-        ),
-        database,
-      ),
+      text: partForDatabase(upPart(readTextSync(file)), database),
     }));
   });
 }

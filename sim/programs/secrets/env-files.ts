@@ -1,8 +1,9 @@
 /** Finds the env files that a program could read, in whichever way it does that. */
 import { spawnSync } from 'node:child_process';
-import { type Dirent, existsSync, readdirSync, readFileSync, statSync } from 'node:fs';
+import { type Dirent, existsSync, readdirSync, statSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { parseEnv } from 'node:util';
+import { readTextSync } from '../../platform/text.ts';
 
 export interface EnvFile {
   /** Absolute. */
@@ -74,7 +75,7 @@ function entriesIn(folder: string): Dirent[] {
 function textOf(path: string): string {
   try {
     const found = statSync(path);
-    return found.isFile() && found.size <= limits.bytes ? readFileSync(path, 'utf8') : '';
+    return found.isFile() && found.size <= limits.bytes ? readTextSync(path) : '';
   } catch {
     return '';
   }

@@ -1,6 +1,7 @@
 /** The package manager of a project, for the commands that skerry suggests. */
-import { existsSync, readFileSync } from 'node:fs';
+import { existsSync } from 'node:fs';
 import { join, resolve } from 'node:path';
+import { readTextSync } from '../../platform/text.ts';
 import { foldersFrom } from './resolver.ts';
 
 const managers = [
@@ -31,7 +32,7 @@ export function installRootOf(folder: string): string {
 
 function manifestIn(folder: string): string {
   const file = join(folder, 'package.json');
-  return existsSync(file) ? readFileSync(file, 'utf8') : '';
+  return existsSync(file) ? readTextSync(file) : '';
 }
 
 const lockingManagerIn = (folder: string) =>

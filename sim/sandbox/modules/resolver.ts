@@ -2,11 +2,12 @@
  * Finds the file that `require` or `import` means, as Node does. It also accepts what compilers of TypeScript accept: imports
  * without a suffix, `.js` for `.ts`, and the `paths` of a tsconfig.json. `skerry` and `skerry/*` are always this installation.
  */
-import { existsSync, readFileSync, realpathSync, statSync } from 'node:fs';
+import { existsSync, realpathSync, statSync } from 'node:fs';
 import { isBuiltin } from 'node:module';
 import { basename, dirname, isAbsolute, join, resolve, sep } from 'node:path';
 import { resolveOwn } from '../../platform/installation.ts';
 import { isInPackage } from '../../platform/paths.ts';
+import { readTextSync } from '../../platform/text.ts';
 import { unguarded } from '../guards/guards.ts';
 import { exported, type Manifest, mapped, splitSpecifier, type Way } from './packages.ts';
 import { readTsconfig, type Tsconfig } from './tsconfig.ts';
@@ -159,7 +160,7 @@ export class Resolver {
 function readManifest(file: string): Manifest | undefined {
   if (!isFile(file)) return undefined;
   try {
-    return JSON.parse(readFileSync(file, 'utf8').replace(/^\uFEFF/, ''));
+    return JSON.parse(readTextSync(file));
   } catch (error) {
     const invalid = new Error(`Invalid package config ${file}: ${(error as Error).message}`);
     throw Object.assign(invalid, { code: 'ERR_INVALID_PACKAGE_CONFIG' });

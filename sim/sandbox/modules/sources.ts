@@ -4,6 +4,7 @@ import { readFileSync } from 'node:fs';
 import { dirname, extname } from 'node:path';
 import { Script } from 'node:vm';
 import { isInPackage } from '../../platform/paths.ts';
+import { decoded } from '../../platform/text.ts';
 import { unguarded } from '../guards/guards.ts';
 import { rememberedSync } from './cache.ts';
 import { patched } from './patches.ts';
@@ -126,7 +127,7 @@ export class SourceFiles {
   text(file: string): string {
     let text = this.#texts.get(file);
     if (text === undefined) {
-      text = unguarded(() => readFileSync(file, 'utf8')).replace(/^\uFEFF/, '');
+      text = unguarded(() => decoded(readFileSync(file)));
       this.#texts.set(file, text);
     }
     return text;

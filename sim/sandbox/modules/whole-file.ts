@@ -1,12 +1,12 @@
 /** Reads and writes files as a whole. */
-import { readFileSync } from 'node:fs';
 import { mkdir, realpath, rename, rm, stat, writeFile } from 'node:fs/promises';
 import { dirname } from 'node:path';
+import { readTextSync } from '../../platform/text.ts';
 
 /** Empty if it cannot be read: code may be generated, or only be on a simulated disk or on another computer. */
 export function readSource(file: string): string {
   try {
-    return readFileSync(file, 'utf8');
+    return readTextSync(file);
   } catch {
     return '';
   }

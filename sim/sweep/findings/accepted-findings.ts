@@ -1,7 +1,6 @@
 /** The findings that a team has accepted, in a file that it can review. */
 
 import { existsSync } from 'node:fs';
-import { readFile } from 'node:fs/promises';
 import { dirname, extname, join, resolve } from 'node:path';
 import { isSeq, parseDocument } from 'yaml';
 import { z } from 'zod';
@@ -16,6 +15,7 @@ import { check } from '../../engine/scenario/notation/issues.ts';
 import { map, nameOf, text } from '../../engine/scenario/notation/values.ts';
 import { readYaml } from '../../engine/scenario/notation/yaml.ts';
 import { relativePath } from '../../platform/paths.ts';
+import { readText } from '../../platform/text.ts';
 import { masked, unmasked } from '../../programs/secrets/secrets.ts';
 import { fileProblem, ModuleError, near } from '../../sandbox/modules/module-error.ts';
 import { writeWhole } from '../../sandbox/modules/whole-file.ts';
@@ -97,7 +97,7 @@ export class AcceptedFindings {
       folder = dirname(folder);
     }
     const path = join(folder, acceptedFileName);
-    const written = await readFile(path, 'utf8').catch((error) => {
+    const written = await readText(path).catch((error) => {
       throw new ModuleError([{ file: near(path), ...fileProblem(error) }]);
     });
     if (parseDocument(written).contents === null) return new AcceptedFindings(path, []);
@@ -224,7 +224,7 @@ export class AcceptedFindings {
 
   async #write(entries: readonly (readonly [index: number, AcceptedFinding])[]): Promise<void> {
     if (entries.length === 0) return;
-    const document = parseDocument(existsSync(this.path) ? await readFile(this.path, 'utf8') : emptyText);
+    const document = parseDocument(existsSync(this.path) ? await readText(this.path) : emptyText);
     if (!isSeq(document.get('accepted')) || this.entries.length === 0)
       document.set('accepted', document.createNode([]));
     for (const [index, entry] of entries) {

@@ -1,6 +1,6 @@
 /** Failure files: everything that it takes to repeat a failed run, as JSON. */
 
-import { open, readFile } from 'node:fs/promises';
+import { open } from 'node:fs/promises';
 import { dirname, resolve } from 'node:path';
 import { z } from 'zod';
 import { jsonTape } from '../../../reports/formats/json.ts';
@@ -18,6 +18,7 @@ import type { FileLog, FilesRead } from '../../platform/files-read.ts';
 import { version } from '../../platform/installation.ts';
 import { joinPath } from '../../platform/paths.ts';
 import { sha256 } from '../../platform/program-hash.ts';
+import { readText, textFrom } from '../../platform/text.ts';
 import { withRepliesText } from '../../programs/databases/replies.ts';
 import type { Servers } from '../../programs/databases/server-facts.ts';
 import {
@@ -425,8 +426,8 @@ export async function isFailureFile(file: string): Promise<boolean> {
   const handle = await open(file).catch(() => undefined);
   if (handle === undefined) return false;
   try {
-    const { buffer, bytesRead } = await handle.read(Buffer.alloc(200), 0, 200, 0);
-    const head = buffer.toString('utf8', 0, bytesRead);
+    const { buffer, bytesRead } = await handle.read(Buffer.alloc(400), 0, 400, 0);
+    const head = textFrom(buffer.subarray(0, bytesRead));
     return /^\s*\{\s*"schema":\s*\d+,\s*"tool":\s*"skerry"/.test(head);
   } catch {
     return false;
@@ -437,7 +438,7 @@ export async function isFailureFile(file: string): Promise<boolean> {
 
 /** @throws FailureFileError the file is missing, damaged, or was written by another tool or a newer version */
 export async function readFailure(file: string): Promise<Failure> {
-  const text = await readFile(file, 'utf8').catch((error: NodeJS.ErrnoException) => {
+  const text = await readText(file).catch((error: NodeJS.ErrnoException) => {
     if (error.code === 'ENOENT') throw new FailureFileError(file, 'not-found', 'there is no such file');
     const reason = error.code === 'EISDIR' ? 'it is a folder' : `it cannot be read (${error.code})`;
     throw new FailureFileError(file, 'unreadable', reason);
@@ -466,7 +467,8 @@ function editIn(stored: z.infer<typeof Stored>): string | undefined {
 function parseFailure(text: string, file: string): Failure {
   const raw = parse(text, file);
   if (typeof raw !== 'object' || raw === null || (raw as { tool?: unknown }).tool !== 'skerry') {
-    const reason = 'it is JSON, but not a skerry failure file ("tool" is not "skerry")';
+    const reason =
+      'it is JSON, but not a skerry failure file ("tool" is not "skerry") or a scenario (with "protocol", "machines" or "extends")';
     throw new FailureFileError(file, 'other', reason);
   }
   const { schema, version: writer } = raw as { schema?: unknown; version?: unknown };

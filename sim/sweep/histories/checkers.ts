@@ -1,6 +1,7 @@
 /** Checkers by name, and models in modules of users. */
 import { type Checker, checkers, modelChecker } from '../../check/checkers.ts';
 import type { Model } from '../../check/models/model.ts';
+import { spelledAsKnown } from '../../check/names/letter-case.ts';
 import { ModuleError, near } from '../../sandbox/modules/module-error.ts';
 
 /** Whether a name is a path: `./bank.ts`. */
@@ -12,7 +13,7 @@ export const isModelFile = (name: string): boolean => /\.[cm]?[jt]s$/.test(name)
  * @throws ModuleError if the module cannot be loaded, or its default export is not a model
  */
 export async function checkerFrom(name: string): Promise<Checker> {
-  const known = checkers.get(name);
+  const known = checkers.get(spelledAsKnown(name, checkers.keys()));
   if (known !== undefined) return known;
   if (!isModelFile(name)) throw new RangeError(`there is no checker "${name}"`);
   // The loader is imported on first use: only users' modules need it, and it takes longer to load than most of skerry.

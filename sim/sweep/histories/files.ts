@@ -3,7 +3,7 @@ import { constants, createReadStream, fstatSync, read } from 'node:fs';
 import { open, stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import { pipeline, Readable } from 'node:stream';
-import { TextDecoder } from 'node:util';
+import { decodedStream } from '../../platform/text.ts';
 import { UsageError } from '../../platform/usage-error.ts';
 
 export interface HistoryPlace {
@@ -54,8 +54,7 @@ const chunkBytes = 1 << 20;
 const options = { highWaterMark: chunkBytes };
 
 /**
- * Reads text in chunks and decompresses gzip. It is UTF-8, or UTF-16 if it begins with a byte order mark, as PowerShell
- * writes it. Invalid characters become U+FFFD.
+ * Reads text in chunks and decompresses gzip.
  * @param onText gets each piece, and how many bytes of the file are read so far; answers whether to go on
  * @throws UsageError it cannot be read to the end
  */
@@ -71,21 +70,12 @@ export async function readText(
       yield bytes;
     }
   }
-  let decoder: TextDecoder | undefined;
   try {
-    for await (const bytes of await uncompressed(counted())) {
-      decoder ??= new TextDecoder(encodingOf(bytes));
-      if (!onText(decoder.decode(bytes, { stream: true }), bytesRead)) return;
-    }
-    onText(decoder?.decode() ?? '', bytesRead);
+    for await (const text of decodedStream(await uncompressed(counted())))
+      if (!onText(text, bytesRead)) return;
   } catch (error) {
     throw troubleOf(place.name, error as NodeJS.ErrnoException);
   }
-}
-
-function encodingOf([first, second]: Buffer): string {
-  if (first === 0xff && second === 0xfe) return 'utf-16le';
-  return first === 0xfe && second === 0xff ? 'utf-16be' : 'utf-8';
 }
 
 const waitMs = 5;

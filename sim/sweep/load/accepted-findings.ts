@@ -11,7 +11,7 @@ export async function loadAcceptedFindings(): Promise<AcceptedFindings> {
   const scenarios = new Map<string, MachinesOf>();
   // Reading a module would run it, and it may be a test.
   for (const name of new Set(
-    entries.map(({ scenario }) => scenario).filter((name) => /\.ya?ml$/.test(name)),
+    entries.map(({ scenario }) => scenario).filter((name) => /\.(ya?ml|json)$/.test(name)),
   )) {
     const file = resolve(dirname(path), name);
     const draft = await readDraft(file).catch(() => undefined);

@@ -1,6 +1,6 @@
 /** Reads scenario files, and the files that they extend. */
 
-import { readFile, realpath } from 'node:fs/promises';
+import { realpath } from 'node:fs/promises';
 import { basename, dirname, isAbsolute, join, resolve } from 'node:path';
 import { didYouMean, nearest } from '../../check/names/nearest.ts';
 import { isMap, propertiesOf } from '../../check/plain.ts';
@@ -9,35 +9,36 @@ import { readYaml } from '../../engine/scenario/notation/yaml.ts';
 import type { ProblemDetails } from '../../engine/scenario/problem.ts';
 import { relativePath } from '../../platform/paths.ts';
 import { shellWord } from '../../platform/shell.ts';
+import { readText } from '../../platform/text.ts';
 import { missingSecrets, unmasked } from '../../programs/secrets/secrets.ts';
 import { watchLoading } from '../../sandbox/harness/this-thread.ts';
 import { fileProblem, ModuleError, near } from '../../sandbox/modules/module-error.ts';
 import { loadModule } from '../../sandbox/modules/modules.ts';
 import { basesOf, extend } from '../extends.ts';
+import { isFailureFile } from '../findings/failure-file.ts';
 import { builtInScenarios, learntFileOf } from './scenario-files.ts';
 import { builtInFolder } from './scenario-names.ts';
 
 const isModule = (file: string): boolean => /\.[cm]?[jt]s$/.test(file);
 const isPath = (name: string): boolean =>
-  /^\.{1,2}[/\\]|\.(ya?ml|[cm]?[jt]s)$/.test(name) || isAbsolute(name);
+  /^\.{1,2}[/\\]|\.(ya?ml|json|[cm]?[jt]s)$/.test(name) || isAbsolute(name);
 
 /** Whether a file exports a protocol and no scenario. Only a module whose text mentions one is loaded to find out. */
 export async function isProtocolModule(file: string): Promise<boolean> {
-  if (!isModule(file) || !/\broles\b|\bconst protocol\b/.test(await readFile(file, 'utf8'))) return false;
+  if (!isModule(file) || !/\broles\b|\bconst protocol\b/.test(await readText(file))) return false;
   const loaded = await loadModule(file, { watch: watchLoading }).catch(() => undefined);
   const { scenario, default: standard, protocol } = loaded?.exports ?? {};
   return 'roles' in propertiesOf(scenario ?? standard ?? protocol);
 }
 
 /**
- * Reads a YAML file, or a module that exports a scenario, with everything that it inherits.
+ * Reads a YAML or JSON file, or a module that exports a scenario, with everything that it inherits.
  * @param extending the files that extend it, outermost first
  * @throws ModuleError if a module cannot be loaded, and the error of the file system if `file` cannot be read
  */
 export async function readDraft(file: string, extending: readonly string[] = []): Promise<Draft> {
   const chain = [...extending, await realpath(file)];
-  if (!isModule(file))
-    return withBases(withSecrets(readYaml(await readFile(file, 'utf8'), file), file), dirname(file), chain);
+  if (!isModule(file)) return withBases(withSecrets(await readData(file), file), dirname(file), chain);
   if (await isProtocolModule(file)) {
     const hint = `run a YAML file next to it that has the line protocol: ./${basename(file)}`;
     throw new ModuleError([
@@ -45,7 +46,7 @@ export async function readDraft(file: string, extending: readonly string[] = [])
     ]);
   }
   const hint = `if this is your application, write a scenario for it first: skerry init ${shellWord(file)}`;
-  const mayBeApplication = extending.length === 0 && !/skerry/.test(await readFile(file, 'utf8'));
+  const mayBeApplication = extending.length === 0 && !/skerry/.test(await readText(file));
   const { exports, modules } = await loadModule(file, {
     wanted: ['default', 'scenario'],
     watch: watchLoading,
@@ -63,6 +64,13 @@ export async function readDraft(file: string, extending: readonly string[] = [])
   const draft = readValue(value, file);
   draft.source.addImports(modules.map((path) => join(dirname(file), path)));
   return withBases(draft, dirname(file), chain);
+}
+
+/** JSON is YAML, too. Its `$schema` is only for editors. */
+async function readData(file: string): Promise<Draft> {
+  const draft = readYaml(await readText(file), file);
+  if (isMap(draft.source.root)) delete draft.source.root.$schema;
+  return draft;
 }
 
 /** A file that skerry has written has masks in place of secrets. Its description is only shown, so there they stay. */
@@ -119,10 +127,14 @@ async function withBase(
   });
   const rejected = (details: ProblemDetails): Draft =>
     failed([draft.source.locate({ path: ['extends'], ...details })]);
-  const file = near(isPath(name) ? resolve(folder, name) : join(builtInFolder, `${name}.yaml`));
+  const file = near(isPath(name) ? resolve(folder, name) : join(builtInFolder, `${name.toLowerCase()}.yaml`));
   let base: Draft;
   try {
     const real = await realpath(file);
+    if (await isFailureFile(file)) {
+      const hint = `to make a scenario of it: skerry keep ${shellWord(file)}`;
+      return rejected({ code: 'invalid-file', message: `cannot extend ${file}: it is a failure file`, hint });
+    }
     if (chain.includes(real)) {
       const cycle = [...chain.slice(chain.indexOf(real)), real].map((path) => near(path)).join(' → ');
       return rejected({ code: 'conflict', message: `a scenario cannot extend itself: ${cycle}` });

@@ -35,6 +35,7 @@ import { withEvidenceOf } from '../findings/plugin.ts';
 import { loadCatalogue, type Resolved } from './catalogue.ts';
 import { readDraft } from './drafts.ts';
 import { choosesEngine, withEngineOverride } from './engine-override.ts';
+import { isResultFile } from './json-files.ts';
 import { withPlugins } from './plugins.ts';
 import { nameOf } from './scenario-names.ts';
 
@@ -113,7 +114,7 @@ export async function loadScenario(
   recorded?: Servers,
 ): Promise<Loading> {
   try {
-    if (/\.json$/i.test(file)) return await loadFailureAsScenario(file, given);
+    if (isResultFile(file)) return await loadFailureAsScenario(file, given);
     const draft = content ?? (await readDraft(file));
     const { catalogue } = await loadCatalogue({});
     const set = withEngineOverride(given, programsOf(draft, catalogue, given).machines);
@@ -170,7 +171,7 @@ export async function loadFromValue(
   scenario: Scenario,
   recorded?: Servers,
 ): Promise<Loaded> {
-  const isFailure = /\.json$/i.test(file);
+  const isFailure = isResultFile(file);
   const home = isFailure
     ? await readFailure(file).then(
         (failure) => homeOf(failure, file) ?? failure.scenario.file,

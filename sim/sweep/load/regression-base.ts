@@ -4,6 +4,7 @@ import { parseDraft } from '../../engine/index.ts';
 import type { RegressionBase } from '../findings/regression-file.ts';
 import { readDraft } from './drafts.ts';
 import { choosesEngine } from './engine-override.ts';
+import { isResultFile } from './json-files.ts';
 import type { Loaded } from './load.ts';
 
 /** Undefined unless the failure was found in a scenario file of the project. */
@@ -15,7 +16,8 @@ export async function baseOf({
   owner,
   set = [],
 }: Loaded): Promise<RegressionBase | undefined> {
-  const isOwn = module !== undefined && owner === undefined && !/node_modules|\.json$/.test(file);
+  const isOwn =
+    module !== undefined && owner === undefined && !file.includes('node_modules') && !isResultFile(file);
   const draft =
     isOwn && scenario.regression === undefined ? await readDraft(file).catch(() => undefined) : undefined;
   if (draft === undefined) return undefined;

@@ -28,11 +28,11 @@ const isCompanion = (path: string): boolean =>
   basename(path) === acceptedFileName || path.endsWith(learntFileOf(''));
 
 const byName = /\.(ya?ml|[cm]?[jt]s|json)$/;
-const kinds = 'scenarios end in .yaml, .yml or .scenario.ts, failure files in .json';
+const kinds = 'scenarios end in .yaml, .yml, .scenario.json or .scenario.ts, failure files in .json';
 
 /**
- * Finds scenarios: files named by an argument, and in folders at any depth YAML files, modules called
- * `*.scenario.ts` and failure files. Ignores `node_modules` and folders that start with a dot.
+ * Finds scenarios: files named by an argument, and in folders at any depth YAML files, files called
+ * `*.scenario.ts` or `*.scenario.json`, and failure files. Ignores `node_modules` and folders that start with a dot.
  */
 export async function findScenarios(paths: readonly string[]): Promise<FoundScenarios> {
   const files = new Set<string>();

@@ -8,7 +8,9 @@ import { near } from '../../sandbox/modules/module-error.ts';
 
 export const builtInFolder = fileURLToPath(new URL('scenarios', packageRoot));
 
-export const isScenarioName = (path: string): boolean => /(\.ya?ml|\.scenario\.[cm]?[jt]s)$/.test(path);
+/** Most modules and JSON files in a folder are something else, so a scenario among them says so in its name. */
+export const isScenarioName = (path: string): boolean =>
+  /(\.ya?ml|\.scenario\.[cm]?[jt]s|(^|[./\\])scenario\.json)$/.test(path);
 
 /** Whether a folder of this name is searched for scenarios. */
 export const isSearched = (name: string): boolean => name !== 'node_modules' && !name.startsWith('.');

@@ -1,5 +1,6 @@
 /** Protocols and their options as command-line arguments. */
 
+import { spelledAsKnown } from '../../check/names/letter-case.ts';
 import {
   type Catalogue,
   hintFor,
@@ -35,10 +36,11 @@ export interface Wrong {
  * @throws ModuleError there is no such module, or it cannot be loaded
  */
 export async function chooseProtocol(
-  name: string,
+  written: string,
 ): Promise<{ readonly ok: true; readonly chosen: Chosen } | Wrong> {
-  if (/\.ya?ml$/.test(name)) return chooseSystem(name);
-  const { catalogue } = await loadCatalogue({ machines: shortForm(name) });
+  if (/\.(ya?ml|json)$/.test(written)) return chooseSystem(written);
+  const { catalogue } = await loadCatalogue({ machines: shortForm(written) });
+  const name = spelledAsKnown(written, catalogue.protocols.keys());
   const protocol = catalogue.protocols.get(name);
   if (protocol !== undefined) return { ok: true, chosen: { name, protocol, catalogue } };
   const hint = hintFor(name, [...catalogue.protocols.keys()]);

@@ -68,7 +68,7 @@ export async function searchScenario(
 /** The scenario that a failure file has recorded, or the one that a regression test extends. */
 async function originOf({ loaded, failure }: NamedRun): Promise<Loaded | undefined> {
   if (failure !== undefined) return { ...loaded, scenario: failure.scenario.value };
-  const base = loaded.scenarioFiles.slice(1).find((file) => /\.ya?ml$/.test(file));
+  const base = loaded.scenarioFiles.slice(1).find((file) => /\.(ya?ml|json)$/.test(file));
   const loading = base === undefined ? undefined : await loadScenario(base);
   return loading?.ok ? loading.loaded : undefined;
 }

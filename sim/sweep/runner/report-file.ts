@@ -2,9 +2,10 @@
 
 import { constants } from 'node:buffer';
 import { createReadStream } from 'node:fs';
-import { readFile, stat } from 'node:fs/promises';
+import { stat } from 'node:fs/promises';
 import { createInterface } from 'node:readline';
 import type { JsonReport } from '../../../reports/index.ts';
+import { decodedStream, readText } from '../../platform/text.ts';
 import { unmasked } from '../../programs/secrets/secrets.ts';
 import { SpillFile } from './spill-file.ts';
 
@@ -21,7 +22,7 @@ export async function readReport(
   stringMax = stringMaxDefault,
 ): Promise<Partial<JsonReport> | null> {
   const { size } = await stat(path);
-  const whole = async () => unmasked(JSON.parse(await readFile(path, 'utf8')), '.');
+  const whole = async () => unmasked(JSON.parse(await readText(path)), '.');
   if (size <= stringMax) return whole();
   return byLine(path).catch((error) => {
     // Another program may have changed the layout.
@@ -36,7 +37,7 @@ async function byLine(path: string): Promise<Partial<JsonReport>> {
   const spillFile = new SpillFile();
   let list: object[] = [];
   let last = '';
-  for await (const line of createInterface({ input: createReadStream(path) })) {
+  for await (const line of createInterface({ input: decodedStream(createReadStream(path)) })) {
     last = line;
     if (line.startsWith('    ')) {
       const entry: object = unmasked(JSON.parse(line.replace(/,$/, '')), '.');

@@ -9,7 +9,15 @@ import type { MachineApi } from '../../programs/objects/objects.ts';
 import type { Arbitrary } from '../draws.ts';
 
 /** A duration of virtual time: milliseconds, or text with a unit, such as `2s` or `150ms`. */
-export type VirtualTime = number | `${number}${'us' | 'ms' | 's' | 'm' | 'h'}`;
+export type VirtualTime = number | `${number}${'' | ' '}${TimeUnit}`;
+
+type TimeUnit =
+  | 'us'
+  | 'ms'
+  | 's'
+  | 'm'
+  | 'h'
+  | `${'sec' | 'min' | 'millisecond' | 'second' | 'minute' | 'hour'}${'' | 's'}`;
 
 type Data =
   | string

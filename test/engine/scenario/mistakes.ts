@@ -56,8 +56,7 @@ export const mistakes: Readonly<Record<string, Mistakes>> = {
     text: section,
     rows: [
       ['duration: 5', '4:11 invalid-value duration'],
-      ['duration: 5sec', '4:11 invalid-value duration'],
-      ['duration: 5 s', '4:11 invalid-value duration'],
+      ['duration: 5wk', '4:11 invalid-value duration'],
       ['duration: 0.5us', '4:11 invalid-value duration'],
       ['duration: 1000000.1h', '4:11 out-of-range ..1000000h'],
       ['duration: 12345678901234567890123456789012345678901s', '4:11 invalid-value duration'],
@@ -147,7 +146,7 @@ export const mistakes: Readonly<Record<string, Mistakes>> = {
       ['network: { transport: tcp }', '4:23 unknown-name tcp→stream'],
       ['network: { checksums: no }', '4:23 invalid-value true|false'],
       ['network: { bandwidth: 1MB/s }', '4:23 invalid-value map'],
-      ['network: { bandwidth: { rate: 1 MB/s } }', '4:31 invalid-value rate'],
+      ['network: { bandwidth: { rate: 1 Mbit/s } }', '4:31 invalid-value rate'],
     ],
   },
   'workloads, checks and options': {

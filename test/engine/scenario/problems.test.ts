@@ -1,6 +1,7 @@
 /** Problems by place, code and fields. Their wording is in test/transcripts/reports/problems.txt. */
 import { describe, expect, it, test } from 'vitest';
 import { readScenario } from '../../../sim/engine/scenario/index.ts';
+import { textFrom } from '../../../sim/platform/text.ts';
 import { catalogue, EXAMPLE, factsOf, LEAST, parse, problemsOf } from './fixture.ts';
 import { mistakes } from './mistakes.ts';
 
@@ -31,10 +32,11 @@ describe('a text', () => {
   });
 
   it('has the same lines and columns with a byte-order mark or CRLF', () => {
-    expect(problemsOf(`\uFEFFnmae: x\n${LEAST}`)).toEqual(['1:1 unknown-key nmae→name']);
+    const read = (text: string) => textFrom(Buffer.from(text));
+    expect(problemsOf(read(`\uFEFFnmae: x\n${LEAST}`))).toEqual(['1:1 unknown-key nmae→name']);
     const crlf = `${LEAST}network:\n  los: 5%\n`.replaceAll('\n', '\r\n');
     expect(problemsOf(crlf)).toEqual(['5:3 unknown-key los→loss']);
-    expect(parse(`\uFEFF${EXAMPLE.replaceAll('\n', '\r\n')}`).ok).toBe(true);
+    expect(parse(read(`\uFEFF${EXAMPLE.replaceAll('\n', '\r\n')}`)).ok).toBe(true);
   });
 
   it('has the problems of all sections, in the order of the text', () => {

@@ -23,6 +23,7 @@ import { readValue } from '../../../sim/engine/scenario/notation/source.ts';
 import { readYaml } from '../../../sim/engine/scenario/notation/yaml.ts';
 import { defineScenario } from '../../../sim/sweep/load/define-scenario.ts';
 import { withPlugins } from '../../../sim/sweep/load/plugins.ts';
+import { limits } from '../../../tools/limits.ts';
 import { scenarioFiles } from './arbitrary.ts';
 import { catalogue, EXAMPLE, LEAST, parse } from './fixture.ts';
 
@@ -276,7 +277,7 @@ describe('schema.json', () => {
   it('matches docs/reference/scenarios.md, which describes every kind of fault', () => {
     const page = readFileSync(new URL('../../../docs/reference/scenarios.md', import.meta.url), 'utf8');
     const schema = scenarioJsonSchema(builtIn);
-    expect(page).toBe(reference({ schema, faults: [...faultPages.keys()] }));
+    expect(page).toBe(reference({ schema, faults: [...faultPages.keys()], limits }));
     for (const kind of faultKinds) expect(page).toContain(`\n### ${kind}\n`);
   });
 
@@ -288,7 +289,8 @@ describe('schema.json', () => {
     expect(accepts('extends: raft/churn\nnemesis: { every: 1s, budget: null }\n')).toBe(true);
     expect(accepts('protocol: raft\n')).toBe(true);
     expect(accepts(`${LEAST}duration: 5\n`)).toBe(false);
-    expect(accepts(`${LEAST}duration: 5sec\n`)).toBe(false);
+    expect(accepts(`${LEAST}duration: 1.5 sec\n`)).toBe(true);
+    expect(accepts(`${LEAST}duration: 5 weeks\n`)).toBe(false);
     expect(accepts(`${LEAST}duraton: 5s\n`)).toBe(false);
     expect(accepts(`${LEAST}network: { loss: 2 }\n`)).toBe(false);
     expect(accepts(`${LEAST}faults: [{ at: 1s }]\n`)).toBe(false);

@@ -10,6 +10,7 @@ import {
   parsePpm,
   parseRate,
   parseSize,
+  patterns,
   type Reading,
 } from '../../../sim/engine/scenario/notation/units.ts';
 
@@ -44,7 +45,33 @@ describe('durations', () => {
     ['1000000h', 3_600_000_000_000_000],
   ])('%s is %d microseconds', (text, us) => expect(duration(text)).toBe(us));
 
-  const invalid = ['5', '1.5', '5sec', '5S', '5 s', '.5s', '5.s', '1m30s', '', '0.5us', `${'9'.repeat(41)}s`];
+  it.each([
+    ['5 ms', 5_000],
+    ['5\u00a0ms', 5_000],
+    ['1.5 sec', 1_500_000],
+    ['80µs', 80],
+    ['2 minutes', 120_000_000],
+    ['1 hour', 3_600_000_000],
+  ])('"%s" is read, and fits the pattern for editors', (text, us) => {
+    expect(duration(text)).toBe(us);
+    expect(duration(`-${text}`, true)).toBe(-us);
+    expect(text).toMatch(new RegExp(patterns.duration, 'u'));
+  });
+
+  const invalid = [
+    '5',
+    '1.5',
+    '5 secz',
+    '5S',
+    '5 ',
+    '5 m s',
+    '.5s',
+    '5.s',
+    '1m30s',
+    '',
+    '0.5us',
+    `${'9'.repeat(41)}s`,
+  ];
   it.each(invalid)('"%s" is invalid', (text) => expect(duration(text)).toBe('invalid-value'));
   it.each(['-5s', '1000000.1h'])('%s is out of range', (text) => expect(duration(text)).toBe('out-of-range'));
 
@@ -102,9 +129,10 @@ describe('sizes and rates', () => {
     ['0.5KB/s', 500],
   ])('%s is %d bytes', (text, bytes) => expect(read(text)).toBe(bytes));
 
-  it.each(['64', '64kb', '64 KB', '-1KB', '0.5B', 'lots', '5/s', '5MB/m'])('%s is invalid', (text) =>
+  it.each(['64', '64kb', '64 K B', '-1KB', '0.5B', 'lots', '5/s', '5MB/m'])('%s is invalid', (text) =>
     expect(read(text)).toBe('invalid-value'),
   );
+  it('a space may come before the unit', () => expect(read('64 KB')).toBe(64_000));
   it('1000001GB is out of range', () => expect(read('1000001GB')).toBe('out-of-range'));
   it('a size is not a rate', () => expect(result(parseRate('1MB'))).toBe('invalid-value'));
 

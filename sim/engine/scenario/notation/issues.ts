@@ -1,5 +1,6 @@
 /** Turns zod's issues into skerry's problems. It uses their fields, because zod's messages depend on its locale. */
 import { z } from 'zod';
+import { spelledAsKnown } from '../../../check/names/letter-case.ts';
 import { hintFor, listed, nearest } from '../../../check/names/nearest.ts';
 import { isMap } from '../../../check/plain.ts';
 import { formatPath, type Issue, type Path, type ProblemDetails } from '../problem.ts';
@@ -220,7 +221,8 @@ export const unknownKey = (path: Path, key: string, known: readonly string[]): I
  */
 function unexpectedKey(key: string, map: unknown, { known = [], choice }: Facts, path: Path): Issue {
   const isUndecided = choice !== undefined && isMap(map) && !choice.keys.some((name) => name in map);
-  if (!isUndecided || nearest(key, known) !== undefined) return unknownKey(path, key, known);
+  const isKind = isUndecided && choice.keys.includes(spelledAsKnown(key, choice.keys));
+  if (!isUndecided || (!isKind && nearest(key, known) !== undefined)) return unknownKey(path, key, known);
   return { ...unknownName(choice.noun, key, choice.keys, [...path, key]), at: 'key' };
 }
 

@@ -2,6 +2,7 @@
 
 import { distinctBy } from '../../../check/collections.ts';
 import { newerFormat } from '../../../check/format-version.ts';
+import { spelledAsKnown } from '../../../check/names/letter-case.ts';
 import { isMap } from '../../../check/plain.ts';
 import type { Catalogue } from '../catalogue/catalogue.ts';
 import { keepsGuarantees } from '../guarantees.ts';
@@ -10,8 +11,10 @@ import { shortForm } from '../machines/spec.ts';
 import { variedSettings, withIncidents, withLockPauses } from '../open.ts';
 import { type Issue, type Problem, type ProblemDetails, parsePath } from '../problem.ts';
 import type { Scenario } from '../scenario.ts';
+import { selfModel } from '../self-model.ts';
 import { check, unknownKey } from './issues.ts';
 import { resolve } from './resolve.ts';
+import { respelled } from './respelling.ts';
 import { type Sections, sectionsOf } from './schema.ts';
 import { type Draft, readValue, reserved, Source } from './source.ts';
 import { shown } from './units.ts';
@@ -51,17 +54,26 @@ export function programsOf(draft: Draft, catalogue: Catalogue, set: readonly str
   const source = new Source('', structuredClone(draft.source.root));
   for (const assignment of set) assign(source, assignment);
   if (!isMap(source.root)) return {};
-  const { protocol, workload } = source.root;
+  const { root } = source;
+  const { protocol, workload } = root;
   const sections = sectionsOf(catalogue);
   const written = isMap(workload) && {
-    workload: { type: String(workload.type), model: workload.model?.toString(), settings: workload },
+    workload: {
+      type: spelledAsKnown(String(workload.type), catalogue.workloads.keys()),
+      model:
+        workload.model?.toString() &&
+        spelledAsKnown(String(workload.model), [selfModel, ...catalogue.models.keys()]),
+      settings: workload,
+    },
   };
   if (typeof protocol === 'string') return { machines: shortForm(protocol), ...written };
+  const section = <Key extends 'machines' | 'operator' | 'date' | 'invariants'>(key: Key) =>
+    respelled(source, () => check(sections[key], root[key], [key])).data as Programs[Key];
   return {
-    machines: check(sections.machines, source.root.machines, []).data,
-    operator: check(sections.operator, source.root.operator, []).data,
-    date: check(sections.date, source.root.date, []).data,
-    invariants: check(sections.invariants, source.root.invariants, []).data,
+    machines: section('machines'),
+    operator: section('operator'),
+    date: section('date'),
+    invariants: section('invariants'),
     ...written,
   };
 }
@@ -73,7 +85,7 @@ export function parseDraft(draft: Draft, options: Omit<ParseOptions, 'file'>): P
   const isUnreadable = problems.length > 0 && isMap(source.root) && Object.keys(source.root).length === 0;
   if (isUnreadable) return { ok: false, problems };
   for (const assignment of options.set ?? []) problems.push(...assign(source, assignment));
-  const { scenario, issues } = checkAll(source, options.catalogue);
+  const { scenario, issues } = respelled(source, () => checkAll(source, options.catalogue));
   if (scenario !== undefined && issues.length + problems.length === 0) return { ok: true, scenario };
   const examples = examplesFor(source.root, options.catalogue);
   const cured = withCures(issues, source.root, source.isText ? 'yaml' : 'javascript', examples);
@@ -133,7 +145,7 @@ function checkAll(
     const message = other.override(path, value);
     if (message !== undefined)
       return { scenario: undefined, issues: [{ path, code: 'invalid-path', message }] };
-    const result = checkAll(other, catalogue);
+    const result = respelled(other, () => checkAll(other, catalogue));
     const isFair =
       'checks' in root || !result.scenario || keepsGuarantees(resolved.scenario!, result.scenario, catalogue);
     return isFair ? result : { scenario: undefined, issues: [{ path, ...changedGuarantee }] };

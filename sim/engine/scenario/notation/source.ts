@@ -114,6 +114,29 @@ export class Source {
     return undefined;
   }
 
+  /** Replaces a name that is the value at `path`, or the last key on it. Returns whether that changed anything. */
+  rename(path: Path, name: string, spelling: string): boolean {
+    const known = nearestValue(this.root, path);
+    const [above, step] = [known.slice(0, -1), known.at(-1)];
+    if (step === undefined || spelling === name) return false;
+    const parent = above.reduce((value, key) => (value as DataMap)[key]!, this.root) as DataMap;
+    if (parent[step] === name) {
+      parent[step] = spelling;
+      return true;
+    }
+    if (step !== name || Object.hasOwn(parent, spelling)) return false;
+    // The keys keep their order.
+    for (const [key, value] of Object.entries(parent)) {
+      delete parent[key];
+      parent[key === name ? spelling : key] = value;
+    }
+    const [from, to] = [pathKey(known), pathKey([...above, spelling])];
+    for (const [key, location] of [...this.#locations])
+      if (key === from || key.startsWith(pathKey([...known, ''])))
+        this.#locations.set(to + key.slice(from.length), location);
+    return true;
+  }
+
   /** Finds the location of an issue: a line, a value from `--set`, or a path. */
   locate(issue: Issue): Problem {
     const { path, at, ...details } = issue;

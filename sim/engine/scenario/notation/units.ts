@@ -30,6 +30,17 @@ const unitsUs = new Map<string, bigint>([
   ['m', 60_000_000n],
   ['h', 3_600_000_000n],
 ]);
+/** Other ways to write those units. Both the micro sign and the Greek letter are in use. */
+const unitWords: Readonly<Record<string, readonly string[]>> = {
+  us: ['\u00b5s', '\u03bcs', 'usec', 'usecs', 'micros', 'microsecond', 'microseconds'],
+  ms: ['msec', 'msecs', 'millis', 'millisecond', 'milliseconds'],
+  s: ['sec', 'secs', 'second', 'seconds'],
+  m: ['min', 'mins', 'minute', 'minutes'],
+  h: ['hr', 'hrs', 'hour', 'hours'],
+};
+const spellingsUs = new Map(
+  [...unitsUs].flatMap(([unit, us]) => [unit, ...(unitWords[unit] ?? [])].map((word) => [word, us] as const)),
+);
 const unitsBytes = new Map<string, bigint>([
   ['B', 1n],
   ['KB', 1_000n],
@@ -39,19 +50,22 @@ const unitsBytes = new Map<string, bigint>([
   ['GB', 1_000_000_000n],
   ['GiB', 1_073_741_824n],
 ]);
-const gigabytesMax = 1_000_000n;
-const hoursMax = 1_000_000n;
+export const gigabytesMax = 1_000_000n;
+export const hoursMax = 1_000_000n;
 /** The largest denominator of odds: `Random.below` takes limits up to 2^32. */
 const outOfMax = 2n ** 32n;
 /** More digits than any valid value needs. The limit keeps the arithmetic fast. */
 const digitsMax = 40;
 
+/** A duration without a sign, as part of a regular expression. */
+const durationPattern = `\\d+(?:\\.\\d+)?\\s*(?:${[...spellingsUs.keys()].join('|')})`;
+
 /** Regular expressions for JSON Schema, which can only approximate the functions below. */
 export const patterns = {
-  duration: '^\\d+(\\.\\d+)?(us|ms|s|m|h)$',
-  signedDuration: '^-?\\d+(\\.\\d+)?(us|ms|s|m|h)$',
-  size: '^\\d+(\\.\\d+)?([KMG]i?)?B$',
-  rate: '^\\d+(\\.\\d+)?([KMG]i?)?B/s$',
+  duration: `^${durationPattern}$`,
+  signedDuration: `^-?${durationPattern}$`,
+  size: '^\\d+(\\.\\d+)?\\s*([KMG]i?)?B$',
+  rate: '^\\d+(\\.\\d+)?\\s*([KMG]i?)?B/s$',
   odds: '^(\\d+(\\.\\d+)?%?|\\d+/\\d+)$',
   ppm: '^-?(\\d{1,6}ppm|\\d{1,2}(\\.\\d{1,4})?%)$',
 };
@@ -84,10 +98,10 @@ const withoutUnit = (notation: Notation, number: string) => ({
   hint: notation === 'duration' ? `write ${number}ms or ${number}s` : undefined,
 });
 
-/** Reads `5s`, `1.5ms`, `80us`, `2m` or `1h` as whole microseconds; `signed` allows `-30s`. */
+/** Reads `5s`, `1.5ms`, `80 us`, `2m` or `1.5 hours` as whole microseconds; `signed` allows `-30s`. */
 export function parseDuration(text: string, signed = false): Reading<number> {
   const isNegative = text.startsWith('-');
-  const reading = parseAmount(isNegative ? text.slice(1) : text, text, 'duration', unitsUs);
+  const reading = parseAmount(isNegative ? text.slice(1) : text, text, 'duration', spellingsUs);
   if (!reading.ok) return reading;
   const us = reading.value;
   if (us > hoursMax * 3_600_000_000n) {
@@ -132,16 +146,12 @@ function parseAmount(
   notation: Notation,
   units: ReadonlyMap<string, bigint>,
 ): Reading<bigint> {
-  const [, whole, fraction = '', space, unit = ''] = /^(\d+)(?:\.(\d+))?(\s*)(\D*)$/.exec(amount) ?? [];
+  const [, whole, fraction = '', unit = ''] = /^(\d+)(?:\.(\d+))?\s*([^\d\s]\D*)?$/.exec(amount) ?? [];
   if (whole === undefined) return failed(invalid(notation, text));
   if (unit === '') return failed(invalid(notation, text, withoutUnit(notation, text)));
   const size = units.get(unit);
   if (size === undefined)
     return failed(invalid(notation, text, { message: `has the unknown unit "${unit}"` }));
-  if (space !== '') {
-    const hint = `write ${text.replace(/\s+/, '')}`;
-    return failed(invalid(notation, text, { message: 'contains a space', hint }));
-  }
   if (whole.length + fraction.length > digitsMax) return failed(tooManyDigits(notation, text));
   const scaled = BigInt(whole + fraction) * size;
   const divisor = 10n ** BigInt(fraction.length);

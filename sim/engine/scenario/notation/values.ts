@@ -8,6 +8,8 @@ import type { Bandwidth, Bounds, Distribution, LinkSpec, Storage, Targets } from
 import { type Context, reject, report, whenValid, withFacts } from './issues.ts';
 import {
   formatDuration,
+  gigabytesMax,
+  hoursMax,
   parseDuration,
   parseOdds,
   parsePpm,
@@ -46,7 +48,9 @@ export const duration = withFacts(z.string().meta({ pattern: patterns.duration }
   .transform(whenValid((value, context) => accept(parseDuration(value), context)))
   .meta({
     id: 'Duration',
-    description: 'A number and a unit (`us`, `ms`, `s`, `m` or `h`), such as `150ms` or `1.5s`.',
+    description:
+      'A number and a unit (`us`, `ms`, `s`, `m` or `h`), such as `150ms` or `1.5s`. A space and the words for the units work too: ' +
+      `\`5 ms\`, \`1.5 sec\`, \`2 minutes\`. It is a whole number of microseconds, and at most \`${hoursMax}h\`.`,
   });
 
 export const positiveDuration = duration.transform(
@@ -74,7 +78,8 @@ export const size = withFacts(z.string().meta({ pattern: patterns.size }), { not
   .meta({
     id: 'Size',
     description:
-      'A number and a unit, such as `64KB` or `1.5MiB`. `KB`, `MB` and `GB` are powers of 1000; `KiB`, `MiB` and `GiB` are powers of 1024.',
+      'A number and a unit, such as `64KB` or `1.5MiB`. `KB`, `MB` and `GB` are powers of 1000; `KiB`, `MiB` and `GiB` are powers of 1024. ' +
+      `It is a whole number of bytes, and at most \`${gigabytesMax}GB\`.`,
   });
 
 const rate = withFacts(z.string().meta({ pattern: patterns.rate }), { notation: 'rate' })
@@ -90,14 +95,18 @@ const rate = withFacts(z.string().meta({ pattern: patterns.rate }), { notation: 
       });
     }),
   )
-  .meta({ id: 'Rate', description: 'A size per second, such as `200KB/s`.' });
+  .meta({
+    id: 'Rate',
+    description: `A size per second, such as \`200KB/s\`, from \`1B/s\` to \`${gigabytesMax}GB/s\`.`,
+  });
 
 export const odds = z
   .union([z.string().meta({ pattern: patterns.odds }), z.number().meta({ minimum: 0, maximum: 1 })])
   .transform(whenValid((value, context): Ratio => accept(parseOdds(value), context)))
   .meta({
     id: 'Odds',
-    description: 'A percentage (`0.5%`), a number from 0 to 1 (`0.005`) or a fraction (`1/3`).',
+    description:
+      'A percentage (`0.5%`), a number from 0 to 1 (`0.005`) or a fraction (`1/3`). As a reduced fraction, its denominator is at most 2^32.',
   });
 
 /** The rate of a clock relative to real time. */
@@ -106,7 +115,7 @@ export const ppm = withFacts(z.string().meta({ pattern: patterns.ppm }), { notat
   .meta({
     id: 'Ppm',
     description:
-      'Parts per million, such as `100ppm`: a clock with this drift gains 8.64 s a day. You can also write a percentage, such as `2%`.',
+      'Parts per million, such as `100ppm`: a clock with this drift gains 8.64 s a day. You can also write a percentage, such as `2%`. It is less than 100% in either direction.',
   });
 
 /** How fast a clock may gain or lose time, in parts per million. */

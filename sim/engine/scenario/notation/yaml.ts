@@ -27,13 +27,13 @@ import {
 } from './source.ts';
 import { shown } from './units.ts';
 
-const charactersMax = 256 * 1024;
+export const charactersMax = 256 * 1024;
 const start: Position = { line: 1, column: 1 };
 
 /** Reads a text with one document. */
 export function readYaml(text: string, file: string): Draft {
   const reader = new Reader(file);
-  reader.read(text.startsWith('\uFEFF') ? text.slice(1) : text);
+  reader.read(text);
   return { source: reader.source, problems: reader.problems };
 }
 

@@ -4,6 +4,7 @@ import { EventEmitter } from 'node:events';
 import { constants } from 'node:os';
 import { posix } from 'node:path';
 import { parseEnv } from 'node:util';
+import { textFrom } from '../../../platform/text.ts';
 import { insteadDefault, unsupported } from '../../../sandbox/guards/unsupported.ts';
 import { nodeInternals, type Untyped } from '../../../sandbox/modules/node-internals.ts';
 import type { EventLoop } from '../loop/event-loop.ts';
@@ -235,7 +236,7 @@ function createMethods(process: Untyped, { loop, signal, builtin, directory = '/
       return before;
     },
     loadEnvFile(path = '.env') {
-      const variables = parseEnv(builtin('fs').readFileSync(path, 'utf8'));
+      const variables = parseEnv(textFrom(builtin('fs').readFileSync(path)));
       for (const [name, value] of Object.entries(variables)) process.env[name] ??= value;
     },
   };

@@ -1,6 +1,5 @@
 /** Reads lessons: Markdown files next to their scenarios. docs/guides/teaching.md describes the format. */
 import { existsSync } from 'node:fs';
-import { readFile } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
 import { Marked, type Token, type Tokens } from 'marked';
 import { parse, YAMLError } from 'yaml';
@@ -14,6 +13,7 @@ import type {
 } from '../../../../reports/page/lesson/lesson.ts';
 import type { Problem } from '../../../engine/index.ts';
 import { formatPath } from '../../../engine/scenario/problem.ts';
+import { readText } from '../../../platform/text.ts';
 import { type Loaded, loadScenario } from '../../load/load.ts';
 import { setupOf } from '../page.ts';
 import { challengeBlock, stepBlock } from './lesson-blocks.ts';
@@ -51,7 +51,7 @@ const isChoice = (token: Token): token is Tokens.List =>
 
 /** @throws LessonError the file, or one of its scenarios, has a mistake */
 export async function loadLesson(file: string): Promise<LoadedLesson> {
-  const text = await readFile(file, 'utf8').catch(({ code }: NodeJS.ErrnoException) => {
+  const text = await readText(file).catch(({ code }: NodeJS.ErrnoException) => {
     const message = code === 'ENOENT' ? 'there is no such file' : `it cannot be read (${code})`;
     throw new LessonError([{ file, code: 'unreadable', message }]);
   });

@@ -3,7 +3,7 @@
  * was learnt, and gives it `machines` if it has none. The learnt file is written afresh each time.
  */
 
-import { existsSync, rmSync } from 'node:fs';
+import { existsSync, readFileSync, rmSync } from 'node:fs';
 import { isDeepStrictEqual } from 'node:util';
 import { type Document, type Node, parse, parseDocument, type YAMLMap } from 'yaml';
 import { type DataMap, isMap, propertiesOf, readYaml } from '../../../../plugin-api/engine.ts';
@@ -136,7 +136,7 @@ export class ScenarioFiles {
       this.learntFile,
       maskedExcept(`${head}schema: 1\n${mocksText(mocks)}${workload}`, this.#text),
     );
-    if (this.#text !== textIn(this.file)) await write(this.file, this.#text);
+    if (this.#text !== textIn(this.file)) await write(this.file, withLineEndingsOf(this.file, this.#text));
   }
 }
 
@@ -150,9 +150,13 @@ function extending(text: string, bases: readonly string[]): string {
   if (from !== undefined)
     return text.slice(0, from) + text.slice(from, to).replace(/.*\S/s, `extends: ${value}`) + text.slice(to);
   const at = items[0]?.key.range?.[0] ?? text.indexOf('{') + 1;
-  const separator = flow ? ', ' : (/\r?\n/.exec(text)?.[0] ?? '\n') + / *$/.exec(text.slice(0, at))![0];
+  const separator = flow ? ', ' : `\n${/ *$/.exec(text.slice(0, at))![0]}`;
   return `${text.slice(0, at)}extends: ${value}${separator}${text.slice(at)}`;
 }
 
 const write = (file: string, text: string): Promise<void> =>
   (file.startsWith('.skerry/') ? writeWithFolder : writeWhole)(file, text).catch(unwritable(file));
+
+/** A file that was saved on Windows keeps its line endings, so that its diff only shows what has changed. */
+const withLineEndingsOf = (file: string, text: string): string =>
+  existsSync(file) && readFileSync(file).includes('\r') ? text.replaceAll('\n', '\r\n') : text;

@@ -1,6 +1,6 @@
 /** Runs a command of the user's for real, and watches which programs it starts. */
 import { type ChildProcess, spawn } from 'node:child_process';
-import { readdirSync, readFileSync, realpathSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import { readdirSync, realpathSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import type { Server } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -109,7 +109,7 @@ function databaseAddresses(command: string) {
   );
   const read = (file: string) => {
     try {
-      return isFile(file) && statSync(file).size < 2 ** 16 ? readFileSync(file, 'utf8') : '';
+      return isFile(file) && statSync(file).size < 2 ** 16 ? textIn(file) : '';
     } catch {
       return '';
     }
