@@ -120,7 +120,7 @@ export function reference({ schema, faults, limits }: ReferenceOf): string {
     'A scenario is YAML, JSON or a module. In a folder, skerry takes `*.yaml`, `*.yml`, `scenario.json`, `*.scenario.json` and `*.scenario.ts` for scenarios.',
     'The name of anything built in may have any letter case: `protocol: Raft`. Keys may not.',
     '',
-    'Every file that skerry reads is UTF-8, or UTF-16 with a byte-order mark, and its lines may end with LF, CRLF or CR.',
+    'The files that skerry reads are UTF-8, or UTF-16 with a byte-order mark, and their lines may end with LF, CRLF or CR. A `tsconfig.json` must be UTF-8.',
     '',
     '## Limits',
     '',

@@ -3,7 +3,7 @@ import { readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeAll, describe, expect, test } from 'vitest';
 import { savedForms } from '../platform/saved-forms.ts';
-import { failureIn, readOnlyStore, scenario, workplace } from './skerry.ts';
+import { failureIn, readOnlyStore, scenario, skerryIn, workplace } from './skerry.ts';
 
 const { folder, write, skerry, reported } = workplace();
 const once = ['--seeds', '1', '--jobs', '1'];
@@ -93,4 +93,15 @@ test('a budget that no timer can measure is refused', async () => {
     code: 64,
     error: expect.stringContaining('at most 500h'),
   });
+});
+
+test('a program gets the values of an env file in UTF-16, and reports mask them', {
+  timeout: 60_000,
+}, async () => {
+  write('shop/shop.mjs', 'process.loadEnvFile(); throw new Error("bad key " + process.env.PAY_KEY);');
+  write('shop/shop.yaml', 'machines: { shop: ./shop.mjs }\nfaults: []');
+  writeFileSync(join(folder, 'shop/.env'), '\uFEFFPAY_KEY=sk_live_CANARY_4242\r\n', 'utf16le');
+  const { out, error } = await skerryIn(join(folder, 'shop'), ['run', 'shop.yaml', ...once]);
+  expect(out + error).toContain('bad key (secret:PAY_KEY)');
+  expect(out + error).not.toContain('CANARY');
 });

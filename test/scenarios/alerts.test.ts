@@ -26,6 +26,13 @@ test('a time without interruption, which passes even if the machine itself does 
   expect(endOf(invariant, ['n1', many, 0], ['n2', few, 2])).toEqual(['n1']);
 });
 
+test.each(['1.5 sec', '1500 ms', '0.025 minutes'])('a time may be written as %s', (time) => {
+  const invariant = withThresholds({ queued: `above 10 for ${time}` });
+  const endAt = (seconds: number) =>
+    endOf(invariant, ['n1', { queued: 11 }, 0], ['n2', { queued: 1 }, seconds]);
+  expect([endAt(1.4), endAt(1.5)]).toEqual(['passed', ['n1']]);
+});
+
 test('numbers with any name', () => {
   const invariant = withThresholds({ 'secondaries.*.lagMs': 'above 500' });
   const secondaries = (lagMs: number) => ({ secondaries: { n2: { lagMs: 0 }, n3: { lagMs } } });

@@ -1,8 +1,8 @@
 /** Reads what a tsconfig.json says about single files. */
+import { readFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { dirname, resolve } from 'node:path';
 import { parse } from 'acorn';
-import { readTextSync } from '../../platform/text.ts';
 import { bestMatch } from './packages.ts';
 
 export interface Tsconfig {
@@ -20,7 +20,8 @@ export function readTsconfig(file: string): Tsconfig {
   ) as typeof import('get-tsconfig');
   try {
     // The package skips whatever it cannot parse. JSON with comments is also JavaScript, so acorn can point out the mistake.
-    parse(`[${readTextSync(file)}\n]`, { ecmaVersion: 'latest' });
+    // The package reads the file itself, as UTF-8, so acorn must see the same text.
+    parse(`[${readFileSync(file, 'utf8')}\n]`, { ecmaVersion: 'latest' });
     const config = parseTsconfig(file);
     const options = { ...config.compilerOptions };
     const { baseUrl, paths } = options;

@@ -19,9 +19,9 @@ import { isFailureFile } from '../findings/failure-file.ts';
 import { builtInScenarios, learntFileOf } from './scenario-files.ts';
 import { builtInFolder } from './scenario-names.ts';
 
-const isModule = (file: string): boolean => /\.[cm]?[jt]s$/.test(file);
+const isModule = (file: string): boolean => /\.[cm]?[jt]s$/i.test(file);
 const isPath = (name: string): boolean =>
-  /^\.{1,2}[/\\]|\.(ya?ml|json|[cm]?[jt]s)$/.test(name) || isAbsolute(name);
+  /^\.{1,2}[/\\]|\.(ya?ml|json|[cm]?[jt]s)$/i.test(name) || isAbsolute(name);
 
 /** Whether a file exports a protocol and no scenario. Only a module whose text mentions one is loaded to find out. */
 export async function isProtocolModule(file: string): Promise<boolean> {

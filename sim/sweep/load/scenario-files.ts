@@ -27,7 +27,7 @@ export const learntFileOf = (scenario: string): string => scenario.replace(/(\.y
 const isCompanion = (path: string): boolean =>
   basename(path) === acceptedFileName || path.endsWith(learntFileOf(''));
 
-const byName = /\.(ya?ml|[cm]?[jt]s|json)$/;
+const byName = /\.(ya?ml|[cm]?[jt]s|json)$/i;
 const kinds = 'scenarios end in .yaml, .yml, .scenario.json or .scenario.ts, failure files in .json';
 
 /**
@@ -75,7 +75,7 @@ async function walk(folder: string, problems: Problem[]): Promise<string[]> {
     const path = joinPath(folder, entry.name);
     if (entry.isDirectory()) {
       if (isSearched(entry.name)) files.push(...(await walk(path, problems)));
-    } else if (isScenarioName(entry.name) || (entry.name.endsWith('.json') && (await isFailureFile(path)))) {
+    } else if (isScenarioName(entry.name) || (/\.json$/i.test(entry.name) && (await isFailureFile(path)))) {
       files.push(path);
     }
   }

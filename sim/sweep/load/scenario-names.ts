@@ -10,7 +10,7 @@ export const builtInFolder = fileURLToPath(new URL('scenarios', packageRoot));
 
 /** Most modules and JSON files in a folder are something else, so a scenario among them says so in its name. */
 export const isScenarioName = (path: string): boolean =>
-  /(\.ya?ml|\.scenario\.[cm]?[jt]s|(^|[./\\])scenario\.json)$/.test(path);
+  /(\.ya?ml|(^|[./\\])scenario\.json)$/i.test(path) || /\.scenario\.[cm]?[jt]s$/.test(path);
 
 /** Whether a folder of this name is searched for scenarios. */
 export const isSearched = (name: string): boolean => name !== 'node_modules' && !name.startsWith('.');

@@ -64,3 +64,10 @@ test('a terminal is live except in CI, and the environment decides about colours
   expect(detectTerminal(terminal, { FORCE_COLOR: '0' }).hasColor).toBe(false);
   expect(detectTerminal(terminal, { TERM: 'dumb' }).isLive).toBe(false);
 });
+
+test('the ending of a scenario may have any letter case', async () => {
+  await mkdir(join(folder, '.loud'));
+  await writeFile(join(folder, '.loud/A.YAML'), '');
+  for (const path of ['.loud', '.loud/A.YAML'])
+    expect(await find(path)).toEqual({ files: ['.loud/A.YAML'], problems: [] });
+});
