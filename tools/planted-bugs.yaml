@@ -695,7 +695,7 @@
           /** How much of which snapshot it has acknowledged, so that an interrupted transfer can be resumed. */
           transferred = { lastIndex: 0, offset: 0 };
     - file: protocols/raft/leader.ts
-      replace: "const request = Object.assign({}, part, { term: this.term });"
+      replace: "const request = { ...part, term: this.term };"
       with: |-
         const { lastIndex, offset } = progress.transferred;
               if (lastIndex === part.lastIndex && part.offset < offset) return offset;

@@ -1,5 +1,8 @@
 /** Every file that users store has the version of its format in the key `schema`. One without it has version 1. */
 
+/** The latest format of scenarios and kept tests. */
+export const scenarioFormat = 1;
+
 /** Why a file is refused, if its format is newer than the latest that this skerry reads. */
 export function newerFormat(
   schema: unknown,

@@ -1,5 +1,7 @@
 /** Parses option values. Errors say what was expected. */
+
 import { availableParallelism } from 'node:os';
+import { spelledAsKnown } from '../check/names/letter-case.ts';
 import { didYouMean } from '../check/names/nearest.ts';
 import { parseDuration } from '../engine/scenario/notation/units.ts';
 import type { SeedChoice, Shard } from '../engine/search/seeds.ts';
@@ -136,7 +138,9 @@ export function reporting(asked: readonly string[], known: readonly string[]): R
       const repeated = word.replaceAll(',', ' --reporter ');
       throw new UsageError('--reporter takes one reporter at a time', `Write --reporter ${repeated}`);
     }
-    const [reporter = '', path = reporter === 'html' ? pageDefault : undefined] = word.split(/:(.*)/s);
+    const [written = '', named] = word.split(/:(.*)/s);
+    const reporter = spelledAsKnown(written, known);
+    const path = named ?? (reporter === 'html' ? pageDefault : undefined);
     if (!known.includes(reporter)) {
       throw new UsageError(
         `there is no reporter ${quoted(reporter)}`,

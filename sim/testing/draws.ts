@@ -89,6 +89,7 @@ export class Draws {
   readonly drawn: DrawnValues;
   readonly #arbitraries: Arbitrary<unknown>[] = [];
   readonly #texts: (() => string)[] = [];
+  readonly #generators: (() => unknown)[] = [];
 
   constructor(drawn: DrawnValues) {
     this.drawn = drawn;
@@ -99,12 +100,22 @@ export class Draws {
     return this.#texts.map((text) => text());
   }
 
+  /** Like `texts`, but they do not depend on what the run has done with the values. */
+  get generatedTexts(): string[] {
+    return this.#generators.map((again) => {
+      const value = again();
+      const commands = commandsIn(value);
+      return commands.length > 0 ? commands.join() : textOf(value);
+    });
+  }
+
   next<T>(arbitrary: Arbitrary<T>): T {
     const index = this.#arbitraries.push(arbitrary) - 1;
     // A saved path leads nowhere if the arbitrary has changed since.
     const again = () =>
       (generate(arbitrary, this.drawn, index) ?? generate(arbitrary, { ...this.drawn, paths: [] }, index)!)
         .value;
+    this.#generators.push(again);
     const value = again();
     // The test may change the value. Commands, however, only print those of them that have run.
     this.#texts.push(() => (commandsIn(value).length > 0 ? String(value) : textOf(again())));

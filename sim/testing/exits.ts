@@ -1,6 +1,6 @@
 /** The ways in which text leaves skerry in a test: as an error, as the message of a matcher, or on the console. Each masks secrets. */
 import { dirname } from 'node:path';
-import { inspect } from 'node:util';
+import { inspect, types } from 'node:util';
 import { masked, noteProject } from '../programs/secrets/secrets.ts';
 import { isDiscard } from './calling-property.ts';
 import { callingLocation, type TestLocation } from './location.ts';
@@ -28,8 +28,10 @@ function maskedThrown(thrown: unknown, seen = new Set<unknown>()): unknown {
   if (seen.has(thrown)) return thrown;
   if (!Error.isError(thrown)) {
     const data = masked(thrown);
-    // `masked` does not look into maps and instances of classes, but runners do.
-    const text = inspect(data, { depth: 20, maxArrayLength: null, maxStringLength: null, breakLength: 100 });
+    // `masked` does not look into bytes, maps and instances of classes, but runners do.
+    const text = types.isUint8Array(data)
+      ? Buffer.from(data).toString()
+      : inspect(data, { depth: 20, maxArrayLength: null, maxStringLength: null, breakLength: 100 });
     return masked(text) === text ? data : masked(text);
   }
   seen.add(thrown);

@@ -30,14 +30,14 @@ export class KeptScenarios {
       const result = await runTest(this.#location, input, { seed, shrink: false, twice: false }, { notes });
       if (result.verdict === 'failed') return result;
       if (plan?.faults.length && !result.outcomes.some(hadFaults)) warnOnce(this.#saved.disarmedText);
-      const otherValues = this.#saved.otherValuesText(failure, draws.texts);
+      const otherValues = this.#saved.otherValuesText(failure, draws.generatedTexts);
       if (otherValues !== undefined) warnOnce(otherValues);
     }
     return undefined;
   }
 
   /** Has a test save its failure, both before and after shrinking. */
-  kindFor({ drawn, texts }: Draws): TestKind {
+  kindFor({ drawn, generatedTexts: texts }: Draws): TestKind {
     const saved = this.#saved;
     return {
       onFailure: (seed) => saved.save({ seed, drawn }, texts, 'it has not been shrunk'),

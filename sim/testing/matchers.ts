@@ -1,6 +1,7 @@
 /** The matchers of `skerry/vitest`, independent of the test runner. */
 
 import { differenceText, printable, printableLines, reasonsText } from '../../reports/index.ts';
+import { spelledAsKnown } from '../check/names/letter-case.ts';
 import { withSuggestion } from '../check/names/nearest.ts';
 import {
   formatFinding,
@@ -79,19 +80,24 @@ export function matchHolds(
   if (isSim(received)) {
     if (check === undefined)
       throw new TypeError('toHold needs the name of one of the checks that simulate was given');
-    const verdict = received.verdictOf(check);
+    const verdict = received.verdictOf(check) ?? received.verdictOf(check.toLowerCase());
     if (verdict !== undefined) return match(verdict, name(check));
     throw new TypeError(`"${check}" is not checked; add it to the checks of simulate`);
   }
-  if (isOutcome(received)) return match(verdictOf(received, check), name(check));
+  if (isOutcome(received))
+    return match(
+      verdictOf(received, check && spelledAsKnown(check, Object.keys(received.checks))),
+      name(check),
+    );
   throw new TypeError('toHold expects a sim, an outcome or a scenario');
 }
 
 function matchSweep(
   { outcomes, checks: totals, unusedChecks, verdict, reasons, text }: TestResult,
-  check: string | undefined,
+  written: string | undefined,
 ): MatcherResult {
   const checks = Object.keys(totals).filter((each) => !unusedChecks?.some((unused) => unused.check === each));
+  const check = written && spelledAsKnown(written, checks);
   if (check !== undefined && !checks.includes(check)) {
     throw new TypeError(
       `${withSuggestion(check, checks)} was not checked; the checks were ${checks.join(', ') || 'none'}`,

@@ -7,7 +7,8 @@ import { isMap, propertiesOf } from '../check/plain.ts';
 import { withSlashes } from '../platform/paths.ts';
 import { sha256 } from '../platform/program-hash.ts';
 import { readTextSync } from '../platform/text.ts';
-import { masked, unmasked } from '../programs/secrets/secrets.ts';
+import { masked, maskedExcept, missingSecrets, unmasked } from '../programs/secrets/secrets.ts';
+import { readSource } from '../sandbox/modules/whole-file.ts';
 import type { CurrentTest } from './current-test.ts';
 import { type DrawnValues, isArbitrary } from './draws.ts';
 import { ScenarioError } from './input.ts';
@@ -29,7 +30,12 @@ export interface SavedFailure<Plan> extends TestCase<Plan> {
   readonly values?: readonly string[] | undefined;
 }
 
-const Tests = z.record(
+/** The failures of each test. */
+type Tests<Plan> = Record<string, SavedFailure<Plan>[]>;
+
+const hashMarkOf = (name: string): string => ` #${sha256(name).slice(0, 8)}`;
+
+const StoredTests = z.record(
   z.string(),
   z.array(
     z.looseObject({
@@ -59,6 +65,7 @@ export class SavedFailures<Plan> {
   readonly file: string;
   /** Why the latest failure could not be saved. */
   problem: string | undefined;
+  readonly #testFile: string;
   readonly #name: string;
   readonly #options: string;
   #hasAdded = false;
@@ -66,21 +73,27 @@ export class SavedFailures<Plan> {
   /** @param options the identity of those of the test. Under others, a failure may have faults that are not allowed */
   constructor({ file, name }: CurrentTest, options: string) {
     this.file = withSlashes(join(dirname(file), '__skerry__', `${basename(file)}.json`));
+    this.#testFile = file;
     this.#name = name;
     this.#options = sha256(options).slice(0, 12);
   }
 
   /**
    * The failures of this test, the latest first.
-   * @param warn is told of those that had other options, unless any has these
+   * @param warn is told of those that need a missing env file, and of those that had other options unless any has these
    * @throws ScenarioError if the file is damaged
    */
   read(warn: (text: string) => void): SavedFailure<Plan>[] {
-    const all = this.#readAll()[this.#name] ?? [];
+    const stored = this.#readAll();
+    const all = unmasked(stored[this.#keyIn(stored)] ?? [], dirname(this.file));
     const fitting = all.filter(({ options }) => options === this.#options);
     if (fitting.length === 0 && all.length > 0)
       warn(this.#outdated('was found with other options, so it is skipped'));
-    return fitting;
+    return fitting.filter(({ plan }) => {
+      const missing = missingSecrets(plan);
+      if (missing !== undefined) warn(`a saved failure of "${this.#name}" is skipped: ${missing}`);
+      return missing === undefined;
+    });
   }
 
   /** The warning for a failure that has passed without all of its faults. */
@@ -90,7 +103,7 @@ export class SavedFailures<Plan> {
 
   /**
    * The warning for a failure that has passed, if that may be because it drew other values.
-   * @param values those that it has drawn now. A run that gets further may draw more
+   * @param values those that it has drawn now. After a fix, a run may draw more or fewer
    */
   otherValuesText({ values: saved }: SavedFailure<Plan>, values: readonly string[]): string | undefined {
     if (saved === undefined)
@@ -99,10 +112,10 @@ export class SavedFailures<Plan> {
         : this.#outdated(
             `passes with ${values.join(', ')}, but may have had other values under an older fast-check`,
           );
-    return saved.every((text, at) => text === values[at])
+    return saved.every((text, at) => text === (values[at] ?? text) || missingSecrets(text) !== undefined)
       ? undefined
       : this.#outdated(
-          `had the values ${saved.join(', ')}, but passes with ${values.join(', ') || 'none'}, because an arbitrary or fast-check has changed`,
+          `had the values ${saved.join(', ')}, but passes with ${values.join(', ')}, because an arbitrary or fast-check has changed`,
         );
   }
 
@@ -114,7 +127,8 @@ export class SavedFailures<Plan> {
     replaces = false,
   ): void {
     const all = this.#readAll();
-    const others = (all[this.#name] ?? []).slice(replaces || this.#hasAdded ? 1 : 0);
+    const key = this.#keyIn(all);
+    const others = (all[key] ?? []).slice(replaces || this.#hasAdded ? 1 : 0);
     const saved = {
       error: masked(error).split('\n')[0]!.slice(0, 200),
       options: this.#options,
@@ -123,13 +137,13 @@ export class SavedFailures<Plan> {
       drawn,
       plan,
     };
-    all[this.#name] = [saved, ...others].slice(0, failuresMax);
+    all[key] = [saved, ...others].slice(0, failuresMax);
     try {
       mkdirSync(dirname(this.file), { recursive: true });
       // A runner may end the process at any moment.
       writeFileSync(
         `${this.file}.${process.pid}`,
-        `${JSON.stringify({ schema, tests: masked({ ...all }) }, null, 1)}\n`,
+        `${JSON.stringify({ schema, tests: this.#masked(all) }, null, 1)}\n`,
       );
       renameSync(`${this.file}.${process.pid}`, this.file);
       this.#hasAdded = true;
@@ -138,11 +152,29 @@ export class SavedFailures<Plan> {
     }
   }
 
+  #keyIn(all: Tests<Plan>): string {
+    return Object.keys(all).find((key) => key.endsWith(hashMarkOf(this.#name))) ?? this.#name;
+  }
+
+  /**
+   * The file must also work where the env files are missing, as in CI. So what the test's own source shows stays as it is, such as a
+   * machine with the name of a host, and a masked name ends with a hash by which its test finds it.
+   */
+  #masked(all: Tests<Plan>): Tests<Plan> {
+    const source = readSource(this.#testFile);
+    return Object.fromEntries(
+      Object.entries(all).map(([name, failures]) => {
+        const shown = maskedExcept(name, source);
+        return [shown === name ? name : shown + hashMarkOf(name), maskedExcept(failures, source)];
+      }),
+    );
+  }
+
   #outdated(why: string): string {
     return `a saved failure of "${this.#name}" ${why}; delete it from ${this.file}`;
   }
 
-  #readAll(): Record<string, SavedFailure<Plan>[]> {
+  #readAll(): Tests<Plan> {
     if (!existsSync(this.file)) return Object.create(null);
     let stored: unknown;
     try {
@@ -155,8 +187,7 @@ export class SavedFailures<Plan> {
     const newer = newerFormat(format, schema);
     if (newer !== undefined) throw new ScenarioError([{ ...problem, ...newer }]);
     const all = format === schema ? tests : stored;
-    if (Tests.safeParse(all).success)
-      return Object.assign(Object.create(null), unmasked(all, dirname(this.file)));
+    if (StoredTests.safeParse(all).success) return Object.assign(Object.create(null), all);
     throw new ScenarioError([
       {
         ...problem,

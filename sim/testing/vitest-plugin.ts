@@ -4,8 +4,8 @@
  * @module skerry/vitest-plugin
  */
 
-import { existsSync } from 'node:fs';
-import { resolve } from 'node:path';
+import { existsSync, mkdirSync, writeFileSync } from 'node:fs';
+import { join, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import type { Plugin } from 'vitest/config';
 import type { Vitest } from 'vitest/node';
@@ -77,12 +77,25 @@ function callersOf(vitest: Vitest, files: readonly string[]): string[] {
 /** For `vitest related` and `--changed`, a module has changed if one of its inputs has. */
 function addCallersToChanges(vitest: Vitest): void {
   const { config, vcs } = vitest;
-  config.related?.push(...callersOf(vitest, config.related));
+  const addedTo = (changed: readonly string[]) => [
+    ...callersOf(vitest, changed),
+    ...standInsFor(vitest, changed),
+  ];
+  config.related?.push(...addedTo(config.related));
   const findChangedFiles = vcs.findChangedFiles.bind(vcs);
   vcs.findChangedFiles = async (options) => {
     const changed = await findChangedFiles(options);
-    return [...changed, ...callersOf(vitest, changed)];
+    return [...changed, ...addedTo(changed)];
   };
+}
+
+/** A module can only depend on a file that exists, so if all changed files have been deleted, an empty one stands for them. */
+function standInsFor(vitest: Vitest, changed: readonly string[]): string[] {
+  if (changed.length === 0 || changed.some(existsSync)) return [];
+  const file = join(folderOf(vitest), 'deleted');
+  mkdirSync(folderOf(vitest), { recursive: true });
+  writeFileSync(file, '');
+  return [withSlashes(file)];
 }
 
 function watchInputs(vitest: Vitest): void {

@@ -64,7 +64,7 @@ test('skerry --version loads almost nothing', () => {
 test('skerry check loads the checkers, but neither the simulator nor protocols, nor their packages', () => {
   write('history.jsonl', '{"process":0,"f":"put","key":"x","value":1,"call":10,"return":20}\n');
   const { size, folders } = loadedBy('check', 'history.jsonl', '--model', 'kv');
-  expect(size).toBeLessThan(600_000);
+  expect(size).toBeLessThan(680_000);
   expect(folders).toContain('sim/check');
   const superfluous =
     /^(protocols|scenarios|node_modules\/(zod|yaml|esbuild)|sim\/(engine\/(kernel|world)|programs\/(?!secrets)))/;

@@ -3,6 +3,7 @@ import { execFileSync } from 'node:child_process';
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { basename, dirname, join } from 'node:path';
+import { inspect } from 'node:util';
 import { expect, onTestFinished, test } from 'vitest';
 import { Masker } from '../../sim/programs/secrets/masker.ts';
 import { masked, maskedExcept, noteProject, unmasked } from '../../sim/programs/secrets/secrets.ts';
@@ -36,6 +37,18 @@ test.each(['', 'a:', 'ann:', 'shop:'])('so is a password in Basic authentication
   const header = Buffer.from(`${user}${key}`).toString('base64');
   expect(mask(header)).toMatch(/^.{0,8}\(secret:PAY_KEY\.base64\w?\).{0,4}$/);
   expect(unmask(mask(header))).toBe(header);
+});
+
+test.each([
+  [
+    'a line of a certificate',
+    '-----BEGIN X-----\nMIIEvQIBADANBgkq/hkiG9w0BAQEF\n-----END X-----',
+    'MIIEvQIBADANBgkq/hkiG9w0BAQEF',
+  ],
+  ['a token after a word', 'Bearer abcdef0123456789ghij', 'abcdef0123456789ghij'],
+  ['the spelling of inspect', `hun'ter\\2"x`, inspect(`hun'ter\\2"x`).slice(1, -1)],
+])('%s is masked, whatever the name of its variable', (_, value, shown) => {
+  expect(new Masker([['TLS', value]]).mask(shown)).toMatch(/^\(secret:TLS[^)]*\)$/);
 });
 
 test('settings, and the ordinary parts of a URL, stay readable', () => {

@@ -110,6 +110,16 @@ describe('a newer format is refused by name', () => {
     expect([code, error]).toEqual([64, expect.stringMatching(`${name}.*format version 99`)]);
   });
 
+  test('a base of a scenario', async () => {
+    const folder = userProject({
+      'a.yaml': 'schema: 1\nextends: ./b.yaml',
+      'b.yaml': 'schema: 99\nprotocol: raft',
+    });
+    expect((await skerryIn(folder, ['run', 'a.yaml'])).error).toMatch(
+      /b.yaml.*format version 99/,
+    );
+  });
+
   test(savedTests, () => {
     const folder = userProject({ ...files, [savedTests]: inJson(files[savedTests]!) });
     expect(vitestIn(folder)).toMatch(/saved.test.ts.json.*format version 99/);

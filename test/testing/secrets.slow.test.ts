@@ -1,6 +1,6 @@
 /** No way into skerry prints or saves a value of an untracked env file. */
-import { execFile } from 'node:child_process';
-import { globSync, readFileSync } from 'node:fs';
+import { execFile, spawnSync } from 'node:child_process';
+import { globSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { gunzipSync } from 'node:zlib';
 import { expect, test } from 'vitest';
@@ -38,6 +38,7 @@ const tests = {
     await api.login(sim.draw(fc.constant(${key})));
   })`,
   diff: `simulate({ faults: [] }, () => expect(new Map([['key', ${key}]])).toEqual(new Map()))`,
+  bytes: `simulate({ faults: [] }, () => expect(Buffer.from(${key})).toEqual(Buffer.from('a')))`,
   workload: `simulate({ workload: 'kv', faults: [] }, (sim) =>
     sim.machines('n', 1, () => ({ get: () => ${key}, put() {}, delete() {}, cas: () => false })))`,
   value: `assertHolds({ protocol, duration: '1s', about: ${key} }, { seeds: 1 })`,
@@ -90,4 +91,29 @@ test('skerry check masks them', async () => {
   const { printed } = await outputOf({ 'h.edn': history }, [skerry, 'check', 'h.edn', '--model', 'register']);
   expect(printed).toContain('(secret:API_KEY');
   expect(leaksIn(printed)).toBeNull();
+});
+
+test('a committed failure still runs first where the env file is missing', () => {
+  const source = `import { simulate } from 'skerry/sim';
+import { test } from 'vitest';
+for (const [name, host] of [['order-' + 'events', 'db-primary'], ['hidden', 'db-' + 'replica']])
+  test(name, () => simulate({ faults: ['kill'] }, async (sim) => {
+    const [db] = await sim.machines(host, 1, () => ({ count: 0, add() { return ++this.count; } }));
+    for (let count = 1; count < 9; count += 1) if ((await db.add().catch(() => 0)) !== count) throw new Error('lost');
+  }));`;
+  const env = 'QUEUE=order-events\nDB_HOST=db-primary\nREPLICA=db-replica\n';
+  const cwd = userProject({ '.env': env, 'a.test.mjs': source });
+  const run = () =>
+    spawnSync(process.execPath, ['node_modules/vitest/vitest.mjs', 'run'], {
+      cwd,
+      env: { ...process.env, VITEST: undefined },
+    }).output.join();
+  run();
+  expect(readFileSync(join(cwd, '__skerry__/a.test.mjs.json'), 'utf8')).not.toMatch(
+    /order-events|db-replica/,
+  );
+  rmSync(join(cwd, '.env'));
+  const printed = run();
+  expect(printed).toContain('this failure was saved earlier');
+  expect(printed).toContain('is skipped: it needs the value of REPLICA');
 });

@@ -60,6 +60,9 @@ test('--changed runs a test whose scenario has been edited or deleted', async ()
   writeFileSync(join(folder, 'size.ts'), files['size.ts']);
   rmSync(join(folder, 'store.yaml'));
   expect(await changed()).toEqual(['failed']);
+  // As in a fresh checkout.
+  rmSync(join(folder, '.skerry'), { recursive: true });
+  expect(await changed()).toEqual(['failed']);
 });
 
 test('watch mode runs a cached test again when a file changes, although its scenario could not be loaded', async () => {

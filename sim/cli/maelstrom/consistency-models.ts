@@ -39,7 +39,7 @@ const between: Readonly<Record<string, readonly [weaker: IsolationLevel, stronge
  * @throws UsageError skerry cannot check one of them, or none includes all the others
  */
 export function isolationLevelOf(models = 'strict-serializable'): IsolationLevel {
-  const asked = models.split(',').map((model) => levelOf(model.trim()));
+  const asked = models.split(',').map((model) => levelOf(model.trim().toLowerCase()));
   const strongest = asked.find((level) => asked.every((other) => levelsFrom(other).includes(level)));
   if (strongest !== undefined) return strongest;
   throw new UsageError(

@@ -1,5 +1,6 @@
 /** Which values of an env file are secrets, and the forms in which they may turn up. */
 import { unescape as percentDecoded } from 'node:querystring';
+import { inspect } from 'node:util';
 
 export interface SecretForm {
   /** The name of the variable, followed by the part or the encoding: `DATABASE_URL.password.base64`. */
@@ -29,16 +30,19 @@ function isSecret(name: string, value: string): boolean {
 export function formsOf(label: string, value: string): SecretForm[] {
   if (!isSecret(label, value)) return [];
   const isComposite = /:\/\/|^\s*[{[]|^\w[\w ]*=[^;=]+;/.test(value);
+  // Reports show the lines of a key or a certificate one by one.
+  const hasLines = /\n|\\n/.test(value);
   const isOpaque =
-    !isComposite && (secretName.test(label) || (/\d/.test(value) && !/^[./]|[@ ]/.test(value)));
+    !isComposite && (secretName.test(label) || hasLines || (/\d/.test(value) && !/^[./]|[@ ]/.test(value)));
   const encoded = Object.entries(encodingsOf(value)).map(([name, text]) => ({
     label: `${label}.${name}`,
     value: text,
     isOpaque,
   }));
-  const parts = isComposite
-    ? partsOf(value).flatMap(([name, part]) => formsOf(`${label}.${name}`, part))
-    : [];
+  const parts =
+    isComposite || (!isOpaque && value.includes(' '))
+      ? partsOf(value).flatMap(([name, part]) => formsOf(`${label}.${name}`, part))
+      : [];
   return [{ label, value, isOpaque }, ...encoded, ...parts];
 }
 
@@ -60,6 +64,7 @@ function encodingsOf(value: string): Record<string, string> {
     form: new URLSearchParams({ '': value }).toString().slice(1),
     json: escaped(value),
     json2: escaped(escaped(value)),
+    inspect: inspect(value, { breakLength: Infinity }).slice(1, -1),
     sql: value.replaceAll("'", "''"),
     latin1: bytes.toString('latin1'),
     hex: bytes.toString('hex'),

@@ -58,8 +58,10 @@ const namesFile = ([name, value]: readonly [string, string], envFile: string): b
     [value, `${value}.yaml`].some((path) => unguarded(() => existsSync(resolve(dirname(envFile), path)))));
 
 /** A text or plain data with masks in place of secrets. What has none is returned as it is. */
-export function masked<Data>(data: Data): Data {
-  const { isEmpty, hasNumbers, mask } = currentMasker();
+export const masked = <Data>(data: Data): Data => maskedBy(currentMasker().mask, data);
+
+function maskedBy<Data>(mask: (text: string) => string, data: Data): Data {
+  const { isEmpty, hasNumbers } = currentMasker();
   // A secret that is an ordinary word must not rename the fields of skerry's own data.
   const key = (name: string) => (/^[a-z][a-zA-Z]{0,15}$/.test(name) ? name : mask(name));
   const number = (value: number) => (mask(`${value}`) === `${value}` ? value : mask(`${value}`) + numberMark);
@@ -70,11 +72,10 @@ export function masked<Data>(data: Data): Data {
 const numberMark = ' as a number';
 
 /** Like `masked`, but the secrets that occur in `known` stay. */
-export function maskedExcept(text: string, known: string): string {
+export function maskedExcept<Data>(data: Data, known: string): Data {
   const { mask, unmask } = currentMasker();
-  return mask(text).replace(/\(secret:[^)]*\)/g, (found) =>
-    known.includes(unmask(found)) ? unmask(found) : found,
-  );
+  const restored = (found: string) => (known.includes(unmask(found)) ? unmask(found) : found);
+  return maskedBy((text) => mask(text).replace(/\(secret:[^)]*\)/g, restored), data);
 }
 
 /**

@@ -428,7 +428,7 @@ export async function isFailureFile(file: string): Promise<boolean> {
   try {
     const { buffer, bytesRead } = await handle.read(Buffer.alloc(400), 0, 400, 0);
     const head = textFrom(buffer.subarray(0, bytesRead));
-    return /^\s*\{\s*"schema":\s*\d+,\s*"tool":\s*"skerry"/.test(head);
+    return /^\s*\{\s*("schema":\s*\d+,\s*"tool":\s*"skerry"|"tool":\s*"skerry",[^{[]*"node":)/.test(head);
   } catch {
     return false;
   } finally {

@@ -2,6 +2,7 @@
 
 import { realpath } from 'node:fs/promises';
 import { basename, dirname, isAbsolute, join, resolve } from 'node:path';
+import { newerFormat, scenarioFormat } from '../../check/format-version.ts';
 import { didYouMean, nearest } from '../../check/names/nearest.ts';
 import { isMap, propertiesOf } from '../../check/plain.ts';
 import { type Draft, readValue, Source } from '../../engine/scenario/notation/source.ts';
@@ -69,7 +70,12 @@ export async function readDraft(file: string, extending: readonly string[] = [])
 /** JSON is YAML, too. Its `$schema` is only for editors. */
 async function readData(file: string): Promise<Draft> {
   const draft = readYaml(await readText(file), file);
-  if (isMap(draft.source.root)) delete draft.source.root.$schema;
+  if (!isMap(draft.source.root)) return draft;
+  delete draft.source.root.$schema;
+  // The `schema` of a file that extends this one would hide it.
+  const newer = newerFormat(draft.source.root.schema, scenarioFormat);
+  if (newer !== undefined)
+    throw new ModuleError([draft.source.locate({ path: ['schema'], code: 'unsupported', ...newer })]);
   return draft;
 }
 

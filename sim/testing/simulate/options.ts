@@ -1,5 +1,7 @@
 /** The options of `simulate`, and the scenario that they describe. */
+
 import { clientKind } from '../../../protocols/clients.ts';
+import { spelledAsKnown } from '../../check/names/letter-case.ts';
 import { hintFor } from '../../check/names/nearest.ts';
 import { isMap, propertiesOf } from '../../check/plain.ts';
 import { type Catalogue, type Check, modelNamed, type Problem } from '../../engine/index.ts';
@@ -106,6 +108,24 @@ const caller = 'simulate()';
 
 function refuse(path: string, code: Problem['code'], message: string, hint?: string): never {
   throw new ScenarioError([{ file: caller, path, code, message, hint } as Problem]);
+}
+
+/** Faults and workloads may be named in any letter case, as in a scenario. */
+export function withKnownSpelling(options: AnyOptions): AnyOptions {
+  if (!isMap(options)) return options;
+  const spelled = <Name>(name: Name, known: readonly string[]) =>
+    (typeof name === 'string' ? spelledAsKnown(name, known) : name) as Name;
+  const { faults, workload }: AnyOptions = options;
+  const workloads = Object.keys(calledFunctions);
+  return {
+    ...options,
+    ...(Array.isArray(faults) && { faults: faults.map((name) => spelled(name, faultNames)) }),
+    ...(workload !== undefined && {
+      workload: isMap(workload)
+        ? { ...workload, type: spelled(workload.type, workloads) }
+        : spelled(workload, workloads),
+    }),
+  } as AnyOptions;
 }
 
 /** @throws ScenarioError */

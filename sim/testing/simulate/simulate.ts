@@ -15,6 +15,7 @@ import {
   loadSystem,
   type Options,
   type ScenarioOptions,
+  withKnownSpelling,
 } from './options.ts';
 import { callingProperty } from './property.ts';
 import { Runner } from './runner.ts';
@@ -87,7 +88,7 @@ async function simulateAt(location: TestLocation, given: readonly unknown[]): Pr
 export async function prepare(
   location: TestLocation,
   test: CurrentTest,
-  options: AnyOptions,
+  written: AnyOptions,
   body: (sim: never) => unknown,
 ): Promise<TestParts<unknown>> {
   if (currentHeartbeat() !== undefined)
@@ -96,6 +97,7 @@ export async function prepare(
     throw new TypeError(
       'simulate has its own virtual time: switch fake timers off first, as with vi.useRealTimers()',
     );
+  const options = withKnownSpelling(written);
   checkOptions(options);
   const { seeds, faults = faultsDefault, workload } = options;
   const loaded = await loadSystem(location, options);

@@ -55,7 +55,7 @@ export class SimulatedTest<Plan> {
     for (const testCase of saved.read(warn)) {
       const run = await this.#replay(testCase);
       if (search.isDisarmed(testCase, run)) warn(saved.disarmedText);
-      const otherValues = saved.otherValuesText(testCase, run.draws.texts);
+      const otherValues = saved.otherValuesText(testCase, run.draws.generatedTexts);
       if (otherValues !== undefined) warn(otherValues);
     }
     await this.#tryOut();
@@ -218,7 +218,7 @@ export class SimulatedTest<Plan> {
   ): Promise<Error> {
     const { search, saved, runner, location } = this.#parts;
     const save = ({ testCase, draws, outcome }: Pick<TestRun<Plan>, 'testCase' | 'draws' | 'outcome'>) =>
-      saved.save(testCase, draws.texts, outcome.violations[0]!.message, replacesSaved);
+      saved.save(testCase, draws.generatedTexts, outcome.violations[0]!.message, replacesSaved);
     const { seed } = failed.testCase;
     // A run that hangs would take seconds each time.
     if (failed.outcome.isAborted) return failureError(location, failed, { seed, notes: [] });

@@ -388,3 +388,32 @@ describe('a saved failure with drawn values', () => {
     expect(aboutValues(lab)).toEqual([expect.stringContaining('may have had other values')]);
   });
 });
+
+test('a saved failure of commands passes quietly once more of them run', async () => {
+  const lab = new Lab();
+  const step = fc.constant({
+    check: () => true,
+    run: (_: object, real: () => void) => real(),
+    toString: () => 'step',
+  });
+  const steps = fc.noShrink(fc.commands([step], { size: 'large' }));
+  const running = (real: () => void) => (sim: Sim) =>
+    fc.modelRun(() => ({ model: {}, real }), sim.draw(steps));
+  await lab.failure(
+    calm,
+    running(() => expect.fail('a bug')),
+  );
+  await lab.simulate(
+    calm,
+    running(() => {}),
+  );
+  expect(lab.warnings.filter((text) => text.includes('saved failure'))).toEqual([]);
+});
+
+test('faults and workloads may be named in any letter case', () =>
+  passes({ faults: ['Kill' as 'kill'], workload: 'KV', seeds: 5 }, (sim) =>
+    sim.machines('db', 1, ({ storage }) => ({
+      get: (key: string) => storage.get(key),
+      put: (key: string, value: number) => void storage.set(key, value),
+    })),
+  ));

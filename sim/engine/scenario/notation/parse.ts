@@ -1,7 +1,7 @@
 /** Turns a text, or a value that a module exports, into a scenario, or into all its problems. */
 
 import { distinctBy } from '../../../check/collections.ts';
-import { newerFormat } from '../../../check/format-version.ts';
+import { newerFormat, scenarioFormat } from '../../../check/format-version.ts';
 import { spelledAsKnown } from '../../../check/names/letter-case.ts';
 import { isMap } from '../../../check/plain.ts';
 import type { Catalogue } from '../catalogue/catalogue.ts';
@@ -117,7 +117,7 @@ function checkAll(
     return { scenario: undefined, issues: [issue] };
   }
   // Its other keys would only be misunderstood.
-  const newer = newerFormat(root.schema, 1);
+  const newer = newerFormat(root.schema, scenarioFormat);
   if (newer !== undefined)
     return { scenario: undefined, issues: [{ path: ['schema'], code: 'unsupported', ...newer }] };
   const sections: Record<string, unknown> = {};
