@@ -44,7 +44,7 @@ describe.each([...folders])('%s', (page, folder) => {
       }
       const kept = sweep
         .join('\0')
-        .replace(/\0--(seeds|exhaustive)\0\d+|\0--no-shrink/g, '')
+        .replace(/\0--(seeds|exhaustive)\0\d+|\0--(no-)?shrink/g, '')
         .split('\0');
       const { code, out, error } = await skerryIn(folder, [...kept, '--seeds', '1', '--no-shrink']);
       // One seed may prove too little.
