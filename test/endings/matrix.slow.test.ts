@@ -1,4 +1,5 @@
 /** An ailment of a store or a lock gets the same verdict, whichever way skerry reaches the system. */
+import { spawnSync } from 'node:child_process';
 import { copyFileSync, existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
@@ -19,7 +20,10 @@ function outsideProject(name: string): string {
   return copy;
 }
 
-const python = 'python3';
+/** The interpreter itself, since `python3` may be a script of a version manager. Empty if there is none. */
+const python =
+  spawnSync('python3', ['-c', 'import sys; print(sys.executable)'], { encoding: 'utf8' }).stdout?.trim() ??
+  '';
 
 const files = {
   protocol: 'protocols.js',
