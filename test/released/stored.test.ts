@@ -115,9 +115,7 @@ describe('a newer format is refused by name', () => {
       'a.yaml': 'schema: 1\nextends: ./b.yaml',
       'b.yaml': 'schema: 99\nprotocol: raft',
     });
-    expect((await skerryIn(folder, ['run', 'a.yaml'])).error).toMatch(
-      /b.yaml.*format version 99/,
-    );
+    expect((await skerryIn(folder, ['run', 'a.yaml'])).error).toMatch(/b.yaml.*format version 99/);
   });
 
   test(savedTests, () => {
