@@ -21,10 +21,11 @@ interface Layer {
   readonly name: string;
   /** A folder, if it ends in `/`, a file, or a pattern of paths. */
   readonly at: readonly (string | RegExp)[];
-  /** Layers, files and npm packages. `packages` stands for any package, and `*` for everything except what `never` names. */
+  /** Layers, files and npm packages. `packages` stands for any package, `portable` for any portable layer, and `*` for everything. */
   readonly mayImport: readonly string[];
   /** What it may import types from. */
   readonly mayImportTypes?: readonly string[];
+  /** The layers that `portable` and `*` leave out. */
   readonly never?: readonly string[];
   /** Must load in a browser, and compute the same on every machine. */
   readonly isPortable: boolean;
@@ -84,24 +85,26 @@ const asksPlugins = ['sim/cli/plugins.ts', 'sim/sweep/findings/sources.ts', 'sim
 
 const inPlugins = (paths: string): RegExp[] =>
   plugins.map((folder) => new RegExp(`^${folder}/(?!test/)(${paths})`));
-const portableApi = ['plugin-api/engine.ts', 'plugin-api/reports.ts'];
 const pluginLayers: readonly Layer[] = [
   {
     name: 'search of plug-ins',
     at: inPlugins('races/|explain/|(catalogue|end-states|evidence|violations|routes/tested-routes)\\.ts'),
-    mayImport: [...portableApi, 'zod'],
+    mayImport: ['portable', 'zod'],
+    never: ['reports of plug-ins', 'scenarios'],
     isPortable: true,
   },
   {
     name: 'reports of plug-ins',
     at: inPlugins('reports/|page/|try/report'),
-    mayImport: [...portableApi, 'search of plug-ins', 'reports/page/plugin.ts', 'preact'],
+    mayImport: ['portable', 'reports/page/plugin.ts', 'preact'],
+    never: ['scenarios'],
     isPortable: true,
   },
   {
     name: 'plug-ins',
     at: inPlugins(''),
-    mayImport: ['plugin-api', 'search of plug-ins', 'reports of plug-ins', 'packages'],
+    mayImport: ['*', 'search of plug-ins', 'reports of plug-ins'],
+    never: outsideSkerry,
     isPortable: false,
   },
 ];
@@ -428,13 +431,12 @@ const layers: readonly Layer[] = [
     isPortable: true,
   },
   layerAt(registry, false, ['plug-ins']),
-  { ...layerAt('plugin-api', false, ['*']), never: outsideSkerry },
   ...(plugins.length === 0 ? [] : pluginLayers),
   { name: 'test', at: ['test/', /^\w+\/test\//], mayImport: ['*'], isPortable: false },
 ];
 
 const isOfPlugins = (path: string): boolean =>
-  path === registry || ['plugin-api', ...plugins].some((folder) => path.startsWith(`${folder}/`));
+  path === registry || plugins.some((folder) => path.startsWith(`${folder}/`));
 
 const layerOf = (path: string): Layer | undefined =>
   layers.find(({ at }) =>
@@ -459,6 +461,7 @@ const importsWhatItMay: Rule = (source) => {
       allowed === target ||
       (allowed === 'packages' && !specifier.startsWith('.')) ||
       (allowed === 'node:' && target.startsWith('node:')) ||
+      (allowed === 'portable' && other?.isPortable === true && !layer.never?.includes(other.name)) ||
       (allowed === '*' &&
         layer.never?.includes(other?.name ?? '') !== true &&
         (layer.name === 'test' || !isOfPlugins(target)));
@@ -760,7 +763,7 @@ function cyclesIn(graph: Graph): string[][] {
 
 async function allSources(): Promise<Source[]> {
   const sources: Source[] = [];
-  for (const folder of ['protocols', 'sim', 'scenarios', 'reports', 'plugin-api', 'test', ...plugins]) {
+  for (const folder of ['protocols', 'sim', 'scenarios', 'reports', 'test', ...plugins]) {
     for (const path of await filesIn(`${folder}/`)) {
       // Prisma writes its client next to the program that uses it.
       if (!/(?<!\.d)\.tsx?$/.test(path) || path.includes('/generated/') || /^\w+\/examples\//.test(path))
@@ -837,6 +840,8 @@ describe('each rule detects violations', () => {
     ['scenarios/x.ts', 'sim/engine/kernel/loop.ts'],
     ['scenarios/programs/notes/x.ts', 'sim/check/index.ts'],
     ['reports/x.ts', 'chalk'],
+    ['sim/sweep/runner/x.ts', 'web/plugin.ts'],
+    ['web/races/x.ts', 'sim/platform/paths.ts'],
   ])('%s may not import %s', (path, target) => {
     expect(importing(path, target)).toContain('may not import');
   });

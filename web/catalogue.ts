@@ -1,6 +1,8 @@
 /** What the plug-in adds to the catalogue of a scenario: the race finder, and its check. Nothing that this module imports needs Node. */
 
-import { type Check, type Plugin, passed } from '../plugin-api/engine.ts';
+import { passed } from '../sim/check/verdict.ts';
+import type { Plugin } from '../sim/engine/plugin.ts';
+import type { Check } from '../sim/engine/scenario/catalogue/content.ts';
 import { serialEquivalenceCheck } from './evidence.ts';
 import { raceExplainer } from './explain/explainer.ts';
 import { replicaOf } from './races/experiment.ts';

@@ -1,34 +1,28 @@
 /** Targeted tests: given requests collide in every way, on the machines and with the logins of a scenario. */
 
 import { isDeepStrictEqual } from 'node:util';
+import { hintFor } from '../sim/check/names/nearest.ts';
+import { propertiesOf } from '../sim/check/plain.ts';
+import { clientIds } from '../sim/engine/scenario/hosts.ts';
+import { postgresPrimaries } from '../sim/engine/scenario/invariants.ts';
+import { workloadOf } from '../sim/engine/scenario/notation/workload-model.ts';
 import {
-  calledByTest,
-  checkOptionNames,
-  errorLike,
-  loadForTest,
-  runTest,
-  ScenarioError,
-  SimulationError,
-  type TestLocation,
-  type TestOptions,
-  warnOnce,
-} from '../plugin-api/commands.ts';
-import {
-  clientIds,
-  type Flow,
   type FullStep,
-  hintFor,
-  planRequests,
-  postgresPrimaries,
-  propertiesOf,
-  type RequestPlan,
   type RequestSettings,
   type SetUpStep,
   stepsIn,
-  workloadOf,
-} from '../plugin-api/engine.ts';
-import { ModuleError } from '../plugin-api/node.ts';
-import { type Loaded, readDraft } from '../plugin-api/sweep.ts';
+} from '../sim/http/requests/notation.ts';
+import { type Flow, planRequests, type RequestPlan } from '../sim/http/requests/plan.ts';
+import { ModuleError } from '../sim/sandbox/modules/module-error.ts';
+import { readDraft } from '../sim/sweep/load/drafts.ts';
+import type { Loaded } from '../sim/sweep/load/load.ts';
+import { errorLike, SimulationError } from '../sim/testing/check.ts';
+import { calledByTest, warnOnce } from '../sim/testing/exits.ts';
+import { ScenarioError } from '../sim/testing/input.ts';
+import type { TestLocation } from '../sim/testing/location.ts';
+import { checkOptionNames } from '../sim/testing/option-names.ts';
+import { runTest, type TestOptions } from '../sim/testing/run-test.ts';
+import { loadForTest } from '../sim/testing/test-inputs.ts';
 import { Moves } from './races/moves.ts';
 import type { Call } from './races/observation.ts';
 import type { WebHooks } from './races/options.ts';

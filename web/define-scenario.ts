@@ -1,7 +1,7 @@
 /** The type of a scenario that is written in TypeScript, with the keys of the plug-in. */
 
 import type { z } from 'zod';
-import type { ScenarioFile } from '../plugin-api/sweep.ts';
+import type { ScenarioFile } from '../sim/sweep/load/define-scenario.ts';
 import type { serialKeys } from './races/notation.ts';
 import type { premise } from './races/premise-notation.ts';
 import type { routeKeys } from './routes/notation.ts';

@@ -1,7 +1,7 @@
 /** The states in which work comes to rest after faults, as plain JSON data for reports, failure files and accepted findings. */
 
-import type { Operation } from '../plugin-api/engine.ts';
-import { briefList } from '../plugin-api/reports.ts';
+import { briefList } from '../reports/words/lists.ts';
+import type { Operation } from '../sim/check/history.ts';
 import type { WebBugKind } from './evidence.ts';
 
 export const stepFaultKinds = [

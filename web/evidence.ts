@@ -1,6 +1,6 @@
 /** The evidence for the violations that the race finder reports, as plain JSON data. */
 
-import type { Operation } from '../plugin-api/engine.ts';
+import type { Operation } from '../sim/check/history.ts';
 
 /** The usual terms for the bugs of web services. */
 export type WebBugKind =

@@ -1,7 +1,8 @@
 /** Importing this module adds the plug-in's hooks to findings, sweeps and reports. It exports what the plug-in adds to catalogues. */
 
-import { reportPlugins } from '../plugin-api/reports.ts';
-import { findingsPlugins, sweepPlugins } from '../plugin-api/sweep.ts';
+import { reportPlugins } from '../reports/plugin.ts';
+import { findingsPlugins } from '../sim/sweep/findings/plugin.ts';
+import { sweepPlugins } from '../sim/sweep/runner/plugin.ts';
 import { reportPlugin } from './reports/plugin.ts';
 import { findingsPlugin, sweepPlugin } from './sweep/plugin.ts';
 

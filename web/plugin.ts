@@ -1,7 +1,8 @@
 /** What the simulator knows of the plug-in for web services before it needs it. Everything else is loaded on use. */
 
-import type { CommandPlugin } from '../plugin-api/commands.ts';
-import type { GuidePlugin, LoadablePlugin } from '../plugin-api/sweep.ts';
+import type { CommandPlugin } from '../sim/cli/plugins.ts';
+import type { GuidePlugin } from '../sim/sweep/findings/sources.ts';
+import type { LoadablePlugin } from '../sim/sweep/load/plugins.ts';
 import { guideTo } from './sweep/guides.ts';
 
 /** The keys of `workload` that only the race finder reads. Without `model: self`, it explains that they need that. */

@@ -1,6 +1,6 @@
 /** Tells the race finder's violations from all others. */
 
-import type { Violation } from '../plugin-api/engine.ts';
+import type { Violation } from '../sim/check/verdict.ts';
 import type { EndStateEvidence } from './end-states.ts';
 import type { SerialEvidence } from './evidence.ts';
 

@@ -49,9 +49,7 @@ test('ARCHITECTURE.md has at most 1,200 words', () => {
 
 test('the files and folders that the READMEs of the source code name exist', async () => {
   const paths = (
-    await Promise.all(
-      ['sim', 'protocols', 'reports', 'plugin-api', ...plugins].map((folder) => filesIn(`${folder}/`)),
-    )
+    await Promise.all(['sim', 'protocols', 'reports', ...plugins].map((folder) => filesIn(`${folder}/`)))
   ).flat();
   const pages = ['ARCHITECTURE.md', ...paths.filter((path) => path.endsWith('/README.md'))];
   const missing = pages.flatMap((page) =>

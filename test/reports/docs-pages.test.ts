@@ -16,7 +16,7 @@ const filesIn = (folders: readonly string[], ending: RegExp): string[] =>
 const docs = filesIn(docsFolders, /\.md$/);
 const otherPages = [
   ...['README.md', 'ARCHITECTURE.md', 'CHANGELOG.md', 'CONTRIBUTING.md', 'scenarios/packages/README.md'],
-  ...filesIn(['examples', 'protocols', 'reports', 'sim', 'plugin-api', 'test', ...plugins], /README\.md$/),
+  ...filesIn(['examples', 'protocols', 'reports', 'sim', 'test', ...plugins], /README\.md$/),
 ];
 const source = filesIn(['sim', 'reports', ...plugins], /\.tsx?$/)
   .filter((file) => !file.includes(`${sep}test${sep}`))

@@ -49,7 +49,6 @@ function copyPages() {
   const folders = [
     'protocols',
     'reports',
-    'plugin-api',
     'web',
     'test',
     ...readdirSync(join(root, 'sim')).map((name) => `sim/${name}`),

@@ -1,13 +1,13 @@
 /** The steps that explain an end state: the requests, the faults, and the changes and calls of the work. */
 
+import { distinctBy } from '../../sim/check/collections.ts';
 import {
   type Candidate,
-  distinctBy,
   eventStep,
   isAboutFault,
   operationStep,
-  type TraceEvent,
-} from '../../plugin-api/engine.ts';
+} from '../../sim/engine/explain/candidates.ts';
+import type { TraceEvent } from '../../sim/engine/world/events.ts';
 import type { EndStateEvidence } from '../end-states.ts';
 import { stepFaultEvent } from '../end-states.ts';
 

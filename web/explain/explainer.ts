@@ -1,6 +1,6 @@
 /** Explains the violations that the race finder reports: races and end states. */
 
-import type { Explainer } from '../../plugin-api/engine.ts';
+import type { Explainer } from '../../sim/engine/explain/plugin.ts';
 import { serialEvidenceOf, webEvidenceOf } from '../violations.ts';
 import { endStateSteps, stepFaultsIn } from './end-state.ts';
 import { patternOf } from './patterns.ts';

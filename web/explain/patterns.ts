@@ -1,14 +1,10 @@
 /** Names the mistake behind a violation, from the statements that conflict. The name only selects advice; it never decides a verdict. */
 
-import {
-  type CounterexampleStep,
-  intersect,
-  readsInvisibleCommit,
-  type StatementRole,
-  statementsIn,
-  type TraceEventOf,
-  type Violation,
-} from '../../plugin-api/engine.ts';
+import type { Violation } from '../../sim/check/verdict.ts';
+import type { CounterexampleStep, StatementRole } from '../../sim/engine/explain/candidates.ts';
+import type { TraceEventOf } from '../../sim/engine/world/events.ts';
+import { intersect } from '../../sim/engine/world/programs/read-write-sets.ts';
+import { readsInvisibleCommit, statementsIn } from '../../sim/http/explain/patterns.ts';
 import { bugKinds, type EndStateEvidence } from '../end-states.ts';
 import type { SerialEvidence, WebBugKind } from '../evidence.ts';
 import { webEvidenceOf } from '../violations.ts';

@@ -1,12 +1,8 @@
 /** Selects the SQL statements and Redis commands that explain a race. */
 
-import {
-  intersect,
-  statementsMax,
-  type TraceEventOf,
-  withoutRepetitions,
-  writtenIn,
-} from '../../plugin-api/engine.ts';
+import { statementsMax, withoutRepetitions, writtenIn } from '../../sim/engine/explain/statements.ts';
+import type { TraceEventOf } from '../../sim/engine/world/events.ts';
+import { intersect } from '../../sim/engine/world/programs/read-write-sets.ts';
 
 type StatementEvent = TraceEventOf<'statement'>;
 type Period = readonly StatementEvent[];

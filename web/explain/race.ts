@@ -3,20 +3,19 @@
  * ones.
  */
 
+import type { PeriodUs } from '../../sim/check/availability.ts';
+import type { Operation } from '../../sim/check/history.ts';
+import type { Violation } from '../../sim/check/verdict.ts';
 import {
   type Candidate,
-  deadlockIn,
   eventStep,
   isAboutFault,
-  type Operation,
   operationStep,
-  type PeriodUs,
   type StatementRole,
-  type TraceEvent,
-  type TraceEventOf,
-  type Violation,
-  withoutFailedLookups,
-} from '../../plugin-api/engine.ts';
+} from '../../sim/engine/explain/candidates.ts';
+import { deadlockIn } from '../../sim/engine/explain/deadlock.ts';
+import { withoutFailedLookups } from '../../sim/engine/explain/statements.ts';
+import type { TraceEvent, TraceEventOf } from '../../sim/engine/world/events.ts';
 import type { Conflict, SerialEvidence } from '../evidence.ts';
 import { statementsOf, statementsOfRace } from './race-statements.ts';
 

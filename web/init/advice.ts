@@ -1,8 +1,10 @@
 /** Advice that would mislead unless the facts bear it out. */
 
-import type { Database } from '../../plugin-api/commands.ts';
-import type { Problem } from '../../plugin-api/engine.ts';
-import { type ApplicationRoute, guesses, titleOf } from '../../plugin-api/node.ts';
+import type { Problem } from '../../sim/engine/scenario/problem.ts';
+import { guesses } from '../../sim/http/guesses.ts';
+import { titleOf } from '../../sim/http/requests/routes.ts';
+import type { ApplicationRoute } from '../../sim/http/routes/route.ts';
+import type { Database } from '../../sim/init/reading/environment.ts';
 import { isAboutStep } from './draft/choose-migrations.ts';
 import type { RouteCoverage } from './learn/coverage.ts';
 import type { LearntRequest, SignIn } from './learn/knowledge.ts';

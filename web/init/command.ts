@@ -2,23 +2,22 @@
 
 import { realpathSync } from 'node:fs';
 import { parse, resolve, sep } from 'node:path';
+import type { CommandContext } from '../../sim/cli/command.ts';
+import type { ExitCode } from '../../sim/cli/exit.ts';
+import type { InitRequest } from '../../sim/cli/plugins.ts';
+import { type ApplicationProject, projectToWatch, readProject } from '../../sim/init/reading/project.ts';
 import {
-  type ApplicationProject,
-  applicationFolders,
   asRelative,
-  type CommandContext,
-  type ExitCode,
-  type InitRequest,
   isFile,
   NeedsWatching,
   type NodeCommand,
   programOf,
-  projectToWatch,
-  readProject,
   startProgram,
-} from '../../plugin-api/commands.ts';
-import { relativePath, UsageError, withSlashes } from '../../plugin-api/node.ts';
-import { defaultScenario } from '../../plugin-api/sweep.ts';
+} from '../../sim/init/reading/scripts.ts';
+import { applicationFolders } from '../../sim/init/reading/workspaces.ts';
+import { relativePath, withSlashes } from '../../sim/platform/paths.ts';
+import { UsageError } from '../../sim/platform/usage-error.ts';
+import { defaultScenario } from '../../sim/sweep/load/scenario-files.ts';
 import { readStack } from './stack/machines.ts';
 
 const budgetMsDefault = 180_000;

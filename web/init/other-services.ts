@@ -1,7 +1,7 @@
 /** What the summary says about the services that get no requests from clients, and about those that are missing. */
 
-import { type ApplicationProject, programsOf } from '../../plugin-api/commands.ts';
-import type { Palette } from '../../plugin-api/reports.ts';
+import type { Palette } from '../../reports/palette.ts';
+import { type ApplicationProject, programsOf } from '../../sim/init/reading/project.ts';
 import type { MissingHost } from './draft/missing-hosts.ts';
 import type { TrialResult } from './learn/trial.ts';
 import { machineName } from './machine-names.ts';

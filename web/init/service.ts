@@ -1,25 +1,20 @@
 /** `skerry init` for an existing service: shows how learning goes, and says what to do next. */
 
-import {
-  type ApplicationProject,
-  activityOn,
-  type Database,
-  type ExitCode,
-  exitCodes,
-  type Terminal,
-} from '../../plugin-api/commands.ts';
-import {
-  badScenarios,
-  commandsToInstall,
-  containerCommands,
-  isWrite,
-  joinPath,
-  noteProject,
-  shellWord,
-  shippedPath,
-} from '../../plugin-api/node.ts';
-import { engineLimit } from '../../plugin-api/reports.ts';
-import { defaultScenario } from '../../plugin-api/sweep.ts';
+import { engineLimit } from '../../reports/words/engines.ts';
+import { type ExitCode, exitCodes } from '../../sim/cli/exit.ts';
+import { activityOn } from '../../sim/cli/init/activity.ts';
+import type { Terminal } from '../../sim/cli/terminal/terminal.ts';
+import { isWrite } from '../../sim/http/routes/route.ts';
+import type { Database } from '../../sim/init/reading/environment.ts';
+import type { ApplicationProject } from '../../sim/init/reading/project.ts';
+import { shippedPath } from '../../sim/platform/installation.ts';
+import { joinPath } from '../../sim/platform/paths.ts';
+import { shellWord } from '../../sim/platform/shell.ts';
+import { badScenarios } from '../../sim/platform/usage-error.ts';
+import { containerCommands } from '../../sim/programs/databases/container.ts';
+import { commandsToInstall } from '../../sim/programs/databases/embedded/engine.ts';
+import { noteProject } from '../../sim/programs/secrets/secrets.ts';
+import { defaultScenario } from '../../sim/sweep/load/scenario-files.ts';
 import { hasFailedMigration, shellScriptAdvice } from './advice.ts';
 import { embeddedIn, obstacleTo } from './draft/engines.ts';
 import {

@@ -2,7 +2,8 @@
 
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
-import { foldersBelow, relativePath, textIn } from '../../plugin-api/node.ts';
+import { relativePath } from '../../sim/platform/paths.ts';
+import { foldersBelow, textIn } from '../../sim/programs/commands/files.ts';
 
 const codeFile = /\.([cm]?[jt]sx?|prisma|graphql|gql)$/;
 /** Files to ignore, because they may contain accounts and passwords. */

@@ -1,9 +1,15 @@
 /** Tells the user on one screen what a trial has shown to work, and what they must fill in. */
 
-import { isFile, type Terminal, workerScript } from '../../plugin-api/commands.ts';
-import { asRequest, asWritten } from '../../plugin-api/engine.ts';
-import { guesses, isWrite, titleOf } from '../../plugin-api/node.ts';
-import { counted, missingFeatureLines, type Palette, startUpLines } from '../../plugin-api/reports.ts';
+import { counted } from '../../reports/numbers.ts';
+import type { Palette } from '../../reports/palette.ts';
+import { startUpLines } from '../../reports/terminal/unhealthy.ts';
+import { missingFeatureLines } from '../../reports/words/missing-features.ts';
+import type { Terminal } from '../../sim/cli/terminal/terminal.ts';
+import { guesses } from '../../sim/http/guesses.ts';
+import { asRequest, asWritten } from '../../sim/http/requests/local-steps.ts';
+import { titleOf } from '../../sim/http/requests/routes.ts';
+import { isWrite } from '../../sim/http/routes/route.ts';
+import { isFile, workerScript } from '../../sim/init/reading/scripts.ts';
 import { unsentLines } from '../reports/covered.ts';
 import {
   budgetAdvice,

@@ -1,7 +1,7 @@
 /** The states in which some work comes to rest, with a row for each. */
 import { Fragment } from 'preact';
-import { capitalized } from '../../plugin-api/reports.ts';
 import { CommandLine } from '../../reports/page/plugin.ts';
+import { capitalized } from '../../reports/words/sentences.ts';
 import type { EndStateGrid } from '../reports/end-states.ts';
 import { standingSigns } from '../reports/end-states.ts';
 

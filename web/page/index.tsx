@@ -1,7 +1,7 @@
 /** The plug-in's views and words for the page. */
 
-import { reportPlugins } from '../../plugin-api/reports.ts';
 import { pagePlugins } from '../../reports/page/plugin.ts';
+import { reportPlugins } from '../../reports/plugin.ts';
 import type { ShownComparison } from '../reports/comparison.ts';
 import type { SweepDetails } from '../reports/page-details.ts';
 import { reportPlugin } from '../reports/plugin.ts';

@@ -3,7 +3,9 @@
  * only on the scenario and the programs.
  */
 
-import { distinctBy, entriesOf, type Outcome } from '../../plugin-api/engine.ts';
+import { distinctBy } from '../../sim/check/collections.ts';
+import type { Outcome } from '../../sim/engine/run/outcome.ts';
+import { entriesOf } from '../../sim/engine/scenario/machines/spec.ts';
 import type { ClientMove } from './experiment.ts';
 import type { OtherRequests } from './judge/difference.ts';
 import { assertionItem } from './kinds/assertion.ts';

@@ -1,6 +1,7 @@
 /** An experiment is a state, a few requests and a schedule. All of it is plain data. */
 
-import { asString, propertiesOf, type ScriptedOperation } from '../../plugin-api/engine.ts';
+import { asString, propertiesOf } from '../../sim/check/plain.ts';
+import type { ScriptedOperation } from '../../sim/engine/scenario/scenario.ts';
 
 /** A request of one client. Its `interrupt` and `delayUs` are its part of the schedule. */
 export interface ClientMove extends Pick<ScriptedOperation, 'client' | 'f' | 'key' | 'value' | 'interrupt'> {

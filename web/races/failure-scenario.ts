@@ -1,4 +1,5 @@
-import { asRegression, type Catalogue } from '../../plugin-api/engine.ts';
+import type { Catalogue } from '../../sim/engine/scenario/catalogue/catalogue.ts';
+import { asRegression } from '../../sim/engine/scenario/regression.ts';
 import { serialEquivalenceCheck } from '../evidence.ts';
 import { type Experiment, replicaOf } from './experiment.ts';
 import { duplicateOf, isQuorumRead } from './moves.ts';

@@ -1,14 +1,11 @@
 /** The race finder as a search method of the engine. */
 
-import {
-  causeOf,
-  isComparedSerially,
-  type Outcome,
-  type Run,
-  type Scenario,
-  type SearchMethod,
-  type SeedRun,
-} from '../../plugin-api/engine.ts';
+import type { Run } from '../../sim/engine/run/build.ts';
+import { causeOf } from '../../sim/engine/run/judging/causes.ts';
+import type { Outcome } from '../../sim/engine/run/outcome.ts';
+import type { Scenario } from '../../sim/engine/scenario/scenario.ts';
+import { isComparedSerially } from '../../sim/engine/scenario/self-model.ts';
+import type { SearchMethod, SeedRun } from '../../sim/engine/search/method.ts';
 import { undisturbedHistoryOf } from './odd-answers.ts';
 import { isUnfinished } from './progress.ts';
 import { runExperiments, withOddAnswers, withOneAtATime } from './run.ts';

@@ -1,6 +1,7 @@
 /** How the parts of an experiment are written in a file. They look just as they do in memory. */
 import { z } from 'zod';
-import { hostId, interruption, map, text } from '../../plugin-api/engine.ts';
+import { interruption } from '../../sim/engine/scenario/notation/interruption.ts';
+import { hostId, map, text } from '../../sim/engine/scenario/notation/values.ts';
 
 export const microseconds = z.int().min(0);
 

@@ -2,12 +2,9 @@
  * Builds *moves* for the requests that a scenario lists. A move is one client's request with values for its variables, and a *walk* is a
  * sequence of moves. The values are guesses: they choose what is tried, and never decide a verdict.
  */
-import {
-  distinctBy,
-  type ListedRequest,
-  propertiesOf,
-  type RequestVariable,
-} from '../../plugin-api/engine.ts';
+import { distinctBy } from '../../sim/check/collections.ts';
+import { propertiesOf } from '../../sim/check/plain.ts';
+import type { ListedRequest, RequestVariable } from '../../sim/http/serial-support.ts';
 import type { ClientMove } from './experiment.ts';
 
 /** Moves that are sent one after the other. The last one is of interest, and the others prepare its state. */

@@ -1,15 +1,11 @@
 /** What the race finder adds to scenario files: the keys of `model: self`, and the rules for its regression tests. */
 
 import { z } from 'zod';
-import {
-  type CheckSpec,
-  jsonPath,
-  map,
-  nameOf,
-  type PluginNotation,
-  report,
-  whole,
-} from '../../plugin-api/engine.ts';
+import type { PluginNotation } from '../../sim/engine/scenario/catalogue/plugin.ts';
+import { jsonPath } from '../../sim/engine/scenario/json-path.ts';
+import { report } from '../../sim/engine/scenario/notation/issues.ts';
+import { map, nameOf, whole } from '../../sim/engine/scenario/notation/values.ts';
+import type { CheckSpec } from '../../sim/engine/scenario/scenario.ts';
 import { serialEquivalenceCheck } from '../evidence.ts';
 import { kindOf, kinds } from './kinds/index.ts';
 import { clientMove, microseconds } from './move-notation.ts';

@@ -1,18 +1,12 @@
 /** The observed results of an experiment, as plain data. */
 
-import {
-  answerOf,
-  type Change,
-  changedBy,
-  type Interruption,
-  isSql,
-  isThrottled,
-  type Operation,
-  type OperationTraits,
-  type ReadWriteSet,
-  type Route,
-  routeText,
-} from '../../plugin-api/engine.ts';
+import { answerOf, isThrottled } from '../../sim/check/answers.ts';
+import type { Operation } from '../../sim/check/history.ts';
+import type { Interruption } from '../../sim/engine/scenario/interruption.ts';
+import { changedBy, isSql, type ReadWriteSet } from '../../sim/engine/world/programs/read-write-sets.ts';
+import type { Change } from '../../sim/engine/world/programs/store.ts';
+import { type Route, routeText } from '../../sim/http/evidence.ts';
+import type { OperationTraits } from '../../sim/http/serial-support.ts';
 
 /** The result of one request in an experiment. */
 export interface Call extends OperationTraits {

@@ -3,14 +3,10 @@
  * requests overlap. That is only a hint, so the requests are then raced from the same state and judged as usual.
  */
 
-import {
-  answerOf,
-  distinctBy,
-  type History,
-  isThrottled,
-  type Operation,
-  type Run,
-} from '../../plugin-api/engine.ts';
+import { answerOf, isThrottled } from '../../sim/check/answers.ts';
+import { distinctBy } from '../../sim/check/collections.ts';
+import type { History, Operation } from '../../sim/check/history.ts';
+import type { Run } from '../../sim/engine/run/build.ts';
 import { type Experiment, type Round, sequenceOf } from './experiment.ts';
 import type { Order } from './judge/serial-runs.ts';
 import { CollisionSearch } from './kinds/collision.ts';

@@ -1,6 +1,6 @@
 /** What the caller of a run can ask of the race finder, besides what any search method is told. */
 
-import type { RunControls, RunHooks } from '../../plugin-api/engine.ts';
+import type { RunControls, RunHooks } from '../../sim/engine/run/options.ts';
 import type { TestedSystem } from './system.ts';
 import type { TargetedTest } from './targeted-test.ts';
 

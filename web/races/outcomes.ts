@@ -1,18 +1,13 @@
 /** Combines the outcomes of a search's many simulation runs (*worlds*) into the outcome of one seed. */
 
-import {
-  amended,
-  distinctBy,
-  Fingerprint,
-  guessRoute,
-  heldIn,
-  type Interruption,
-  type KindCounts,
-  type Outcome,
-  type Policy,
-  sumOfCounts,
-  undecidedEntry,
-} from '../../plugin-api/engine.ts';
+import { distinctBy } from '../../sim/check/collections.ts';
+import { Fingerprint } from '../../sim/engine/kernel/fingerprint.ts';
+import type { KindCounts, Outcome } from '../../sim/engine/run/outcome.ts';
+import type { Interruption } from '../../sim/engine/scenario/interruption.ts';
+import { heldIn } from '../../sim/engine/search/check-totals.ts';
+import { sumOfCounts } from '../../sim/engine/search/unproven.ts';
+import { amended, type Policy, undecidedEntry } from '../../sim/engine/verdict/results.ts';
+import { guessRoute } from '../../sim/programs/requests.ts';
 import { serialEquivalenceCheck } from '../evidence.ts';
 import type { CoverageShare, Omission, RaceResults } from './results.ts';
 import type { TestedSystem } from './system.ts';

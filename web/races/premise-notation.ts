@@ -3,7 +3,7 @@
  * may no longer be able to show the bug.
  */
 import { z } from 'zod';
-import { map, text, whole } from '../../plugin-api/engine.ts';
+import { map, text, whole } from '../../sim/engine/scenario/notation/values.ts';
 
 /** A request of the last group that a script sends together. A premise lists them in the order in which it sends them. */
 export interface PremiseStep {

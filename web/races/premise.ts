@@ -3,14 +3,11 @@
  * test whose premise has changed may no longer be able to show its bug.
  */
 
-import {
-  answerOf,
-  changedBy,
-  entriesOf,
-  isWarning,
-  type Outcome,
-  type Violation,
-} from '../../plugin-api/engine.ts';
+import { answerOf } from '../../sim/check/answers.ts';
+import { isWarning, type Violation } from '../../sim/check/verdict.ts';
+import type { Outcome } from '../../sim/engine/run/outcome.ts';
+import { entriesOf } from '../../sim/engine/scenario/machines/spec.ts';
+import { changedBy } from '../../sim/engine/world/programs/read-write-sets.ts';
 import { serialEvidenceOf } from '../violations.ts';
 import { dataIn } from './judge/diagnosis.ts';
 import { kindOf } from './kinds/index.ts';

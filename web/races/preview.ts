@@ -3,7 +3,9 @@
  * requests. The full search tries them again later, so a preview can find bugs early but does not count towards a pass.
  */
 
-import { distinctBy, type ListedRequest, type Violation } from '../../plugin-api/engine.ts';
+import { distinctBy } from '../../sim/check/collections.ts';
+import type { Violation } from '../../sim/check/verdict.ts';
+import type { ListedRequest } from '../../sim/http/serial-support.ts';
 import { serialEvidenceOf } from '../violations.ts';
 import { collisionItem } from './kinds/collision.ts';
 import { proposeErrors } from './kinds/error-after-write.ts';

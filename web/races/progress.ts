@@ -1,6 +1,8 @@
 /** Reports the progress of a search for races that stopped before it had tried all its planned experiments. */
 
-import { distinctBy, type ListedRequest, type Outcome } from '../../plugin-api/engine.ts';
+import { distinctBy } from '../../sim/check/collections.ts';
+import type { Outcome } from '../../sim/engine/run/outcome.ts';
+import type { ListedRequest } from '../../sim/http/serial-support.ts';
 import type { SearchProgress } from './results.ts';
 import { raceCoveragesOf, resultsOf } from './results.ts';
 import { prerequisitesOf } from './survey/preconditions.ts';

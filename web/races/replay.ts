@@ -3,19 +3,12 @@
  * rollback cannot affect the verdict. An experiment can only fail a sweep through such a replay.
  */
 
-import {
-  amended,
-  causeOf,
-  changedBy,
-  distinctBy,
-  intersect,
-  isSql,
-  type Outcome,
-  testCheck,
-  type Violation,
-  violationEntries,
-  writtenBy,
-} from '../../plugin-api/engine.ts';
+import { distinctBy } from '../../sim/check/collections.ts';
+import type { Violation } from '../../sim/check/verdict.ts';
+import { causeOf } from '../../sim/engine/run/judging/causes.ts';
+import type { Outcome } from '../../sim/engine/run/outcome.ts';
+import { amended, testCheck, violationEntries } from '../../sim/engine/verdict/results.ts';
+import { changedBy, intersect, isSql, writtenBy } from '../../sim/engine/world/programs/read-write-sets.ts';
 import type { Experiment } from './experiment.ts';
 import { sequenceOf } from './experiment.ts';
 import { FreshReferences, UnknownNoise } from './judge/references.ts';

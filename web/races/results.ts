@@ -1,6 +1,7 @@
 /** What the race finder reports about a seed, as plain data. It travels in `Outcome.methodResults`. */
 
-import type { Interruption, MethodResults, Outcome } from '../../plugin-api/engine.ts';
+import type { MethodResults, Outcome } from '../../sim/engine/run/outcome.ts';
+import type { Interruption } from '../../sim/engine/scenario/interruption.ts';
 import type { EndStateTable } from '../end-states.ts';
 import type { PremiseStep } from './premise-notation.ts';
 

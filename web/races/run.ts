@@ -3,20 +3,17 @@
  * experiments), a replay of one experiment, or a search of that experiment's other schedules.
  */
 
-import {
-  type Catalogue,
-  distinctBy,
-  guardHooksOf,
-  type History,
-  hashText,
-  type Outcome,
-  type Pump,
-  plainSeed,
-  runScenario,
-  type Seed,
-  type SeedRun,
-  workloadOf,
-} from '../../plugin-api/engine.ts';
+import { distinctBy } from '../../sim/check/collections.ts';
+import type { History } from '../../sim/check/history.ts';
+import { hashText } from '../../sim/engine/kernel/choices.ts';
+import type { Pump } from '../../sim/engine/kernel/loop.ts';
+import { guardHooksOf } from '../../sim/engine/run/judging/guard-reports.ts';
+import type { Outcome } from '../../sim/engine/run/outcome.ts';
+import { runScenario } from '../../sim/engine/run/run.ts';
+import { plainSeed, type Seed } from '../../sim/engine/run/strategy.ts';
+import type { Catalogue } from '../../sim/engine/scenario/catalogue/catalogue.ts';
+import { workloadOf } from '../../sim/engine/scenario/notation/workload-model.ts';
+import type { SeedRun } from '../../sim/engine/search/method.ts';
 import { type Agenda, agendaOf } from './agenda.ts';
 import { type Experiment, sequenceOf } from './experiment.ts';
 import { failureScenarioOf } from './failure-scenario.ts';

@@ -1,6 +1,7 @@
 /** The keys that the plug-in adds to scenarios. All are optional, so any scenario fits these types. */
 
-import type { Consistency, Scenario, WorkloadSpec } from '../../plugin-api/engine.ts';
+import type { Scenario, WorkloadSpec } from '../../sim/engine/scenario/scenario.ts';
+import type { Consistency } from '../../sim/http/serial-support.ts';
 import type { Experiment } from './experiment.ts';
 import type { PremiseStep } from './premise-notation.ts';
 

@@ -3,7 +3,7 @@
  * parts of skerry that only understand scripts, and a hand-written script becomes collision and fault experiments.
  */
 
-import type { ScriptedOperation } from '../../plugin-api/engine.ts';
+import type { ScriptedOperation } from '../../sim/engine/scenario/scenario.ts';
 import type { ClientMove, Experiment, Round } from './experiment.ts';
 import { isDisturbed, kindOfSchedule, roundUs, sequenceOf } from './experiment.ts';
 import { kindOf } from './kinds/index.ts';

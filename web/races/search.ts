@@ -1,15 +1,11 @@
 /** Runs the planned searches for races (the *agenda*), and confirms each suspected bug by replaying it from a fresh start. */
 
-import {
-  amended,
-  distinctBy,
-  isClient,
-  isWarning,
-  type Outcome,
-  type Scenario,
-  type Violation,
-  violationEntries,
-} from '../../plugin-api/engine.ts';
+import { distinctBy } from '../../sim/check/collections.ts';
+import { isWarning, type Violation } from '../../sim/check/verdict.ts';
+import type { Outcome } from '../../sim/engine/run/outcome.ts';
+import { isClient } from '../../sim/engine/scenario/hosts.ts';
+import type { Scenario } from '../../sim/engine/scenario/scenario.ts';
+import { amended, violationEntries } from '../../sim/engine/verdict/results.ts';
 import type { EndState, EndStateTable } from '../end-states.ts';
 import { serialEquivalenceCheck } from '../evidence.ts';
 import type { Agenda } from './agenda.ts';

@@ -1,15 +1,10 @@
 /** Which seeds a sweep with `model: self` runs. */
 
-import {
-  type AskedSeeds,
-  causeOf,
-  type Outcome,
-  propertiesOf,
-  type SeedBatch,
-  type StoppingRules,
-  type SweepPlan,
-  withoutMachineFaults,
-} from '../../plugin-api/engine.ts';
+import { propertiesOf } from '../../sim/check/plain.ts';
+import { causeOf } from '../../sim/engine/run/judging/causes.ts';
+import type { Outcome } from '../../sim/engine/run/outcome.ts';
+import { withoutMachineFaults } from '../../sim/engine/scenario/machines/spec.ts';
+import type { AskedSeeds, SeedBatch, StoppingRules, SweepPlan } from '../../sim/engine/search/method.ts';
 import { serialEquivalenceCheck } from '../evidence.ts';
 import { previewSeed, raceCoveragesOf, resultsOf } from './results.ts';
 import type { WebScenario } from './scenario.ts';

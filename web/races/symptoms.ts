@@ -1,6 +1,7 @@
 /** Recognises a race or an end state that two runs have named differently. */
 
-import { type Cause, canonical } from '../../plugin-api/engine.ts';
+import type { Cause } from '../../sim/check/cause.ts';
+import { canonical } from '../../sim/check/plain.ts';
 import { endStateKind } from '../end-states.ts';
 
 /**

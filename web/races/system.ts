@@ -1,6 +1,6 @@
 /** The system under test, and how to start it. */
 
-import { faultFreeScenario } from '../../plugin-api/engine.ts';
+import { faultFreeScenario } from '../../sim/engine/scenario/fault-free.ts';
 import type { Experiment, Round } from './experiment.ts';
 import type { Bench, BenchedSystem, BenchOptions } from './lab/bench.ts';
 import { EngineBench } from './lab/engine-bench.ts';

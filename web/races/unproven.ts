@@ -1,6 +1,8 @@
 /** What the race finder must have shown before a sweep can pass. */
 
-import { distinctBy, type Outcome, type SweepFacts, type SweepReason } from '../../plugin-api/engine.ts';
+import { distinctBy } from '../../sim/check/collections.ts';
+import type { Outcome } from '../../sim/engine/run/outcome.ts';
+import type { SweepFacts, SweepReason } from '../../sim/engine/search/sweep-result.ts';
 import type { LostPremise } from './premise.ts';
 import { lostPremise } from './premise.ts';
 import {

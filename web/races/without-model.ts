@@ -3,7 +3,9 @@
  * injects planned faults into the work that requests trigger, as `model: self` does, and checks the invariants once the system is idle.
  */
 
-import { isCluster, type Scenario, selfModel } from '../../plugin-api/engine.ts';
+import { isCluster } from '../../sim/engine/scenario/cluster.ts';
+import type { Scenario } from '../../sim/engine/scenario/scenario.ts';
+import { selfModel } from '../../sim/engine/scenario/self-model.ts';
 import { serialEquivalenceCheck } from '../evidence.ts';
 import { hasFaults } from './sweep.ts';
 

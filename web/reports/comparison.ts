@@ -1,18 +1,16 @@
 /** What a counterexample is compared with: the same requests one at a time, or the usual end state. */
 
-import type { CounterexampleStep, Operation, PluginData, Violation } from '../../plugin-api/engine.ts';
-import {
-  answerText,
-  counted,
-  cut,
-  indented,
-  invocationText,
-  type Style,
-  type TablePart,
-  valueText,
-  withShortTokens,
-  wrapped,
-} from '../../plugin-api/reports.ts';
+import { counted } from '../../reports/numbers.ts';
+import type { TablePart } from '../../reports/plugin.ts';
+import { cut } from '../../reports/printable.ts';
+import { withShortTokens } from '../../reports/requests/table.ts';
+import { indented, type Style, wrapped } from '../../reports/style.ts';
+import { answerText, invocationText } from '../../reports/words/counterexample.ts';
+import { valueText } from '../../reports/words/values.ts';
+import type { PluginData } from '../../sim/check/evidence.ts';
+import type { Operation } from '../../sim/check/history.ts';
+import type { Violation } from '../../sim/check/verdict.ts';
+import type { CounterexampleStep } from '../../sim/engine/explain/candidates.ts';
 import type { DifferingPart, SerialEvidence } from '../evidence.ts';
 import { webEvidenceOf } from '../violations.ts';
 import { gridLines } from './end-state-tables.ts';

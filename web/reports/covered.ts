@@ -1,14 +1,10 @@
 /** What a sweep with `model: self` has tried, and what it has not. */
 
-import type { Outcome } from '../../plugin-api/engine.ts';
-import {
-  abridged,
-  counted,
-  duration,
-  neglectedText,
-  type Result,
-  replicasIn,
-} from '../../plugin-api/reports.ts';
+import { counted, duration } from '../../reports/numbers.ts';
+import type { Result } from '../../reports/result.ts';
+import { neglectedText, replicasIn } from '../../reports/words/covered.ts';
+import { abridged } from '../../reports/words/lists.ts';
+import type { Outcome } from '../../sim/engine/run/outcome.ts';
 import { type RaceCoverage, raceCoveragesOf } from '../races/results.ts';
 import { testedRoutesOf } from '../routes/tested-routes.ts';
 import { routeLines } from './routes.ts';

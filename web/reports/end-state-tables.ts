@@ -1,6 +1,8 @@
 /** Tables of end states for the terminal. */
 
-import { briefList, indented, type Result, type Style, wrapped } from '../../plugin-api/reports.ts';
+import type { Result } from '../../reports/result.ts';
+import { indented, type Style, wrapped } from '../../reports/style.ts';
+import { briefList } from '../../reports/words/lists.ts';
 import type { EndStateGrid, EndStateRow } from './end-states.ts';
 import { endStateSummaries, standingSigns } from './end-states.ts';
 

@@ -1,7 +1,9 @@
 /** Tables of end states, as the terminal and the page both show them. */
 
-import { distinctBy } from '../../plugin-api/engine.ts';
-import { briefList, counted, duration, type ReportedFinding, type Result } from '../../plugin-api/reports.ts';
+import { counted, duration } from '../../reports/numbers.ts';
+import type { ReportedFinding, Result } from '../../reports/result.ts';
+import { briefList } from '../../reports/words/lists.ts';
+import { distinctBy } from '../../sim/check/collections.ts';
 import type { EndState, EndStateTable, EndVerdict, ShownEffect } from '../end-states.ts';
 import {
   deltaText,

@@ -1,6 +1,6 @@
 /** Summarises what would flood a table of end states: a stream, a table of events, or a list inside JSON. */
 
-import { maxBy } from '../../plugin-api/engine.ts';
+import { maxBy } from '../../sim/check/collections.ts';
 import { hiddenValue, type ShownEffect } from '../end-states.ts';
 
 type Fields = ShownEffect['fields'];

@@ -1,7 +1,7 @@
 /** What the comparison with serial runs has left out, in words. */
 
-import type { Outcome } from '../../plugin-api/engine.ts';
-import { listed } from '../../plugin-api/reports.ts';
+import { listed } from '../../reports/words/faults.ts';
+import type { Outcome } from '../../sim/engine/run/outcome.ts';
 import { type Omission, raceCoveragesOf, resultsOf } from '../races/results.ts';
 
 /** In the order of the report: first what the scenario itself decides, and last what was not tried. */

@@ -1,6 +1,6 @@
 /** What the page of a sweep shows about a service. */
 
-import type { Result } from '../../plugin-api/reports.ts';
+import type { Result } from '../../reports/result.ts';
 import { type EndStateSummary, endStateSummaries } from './end-states.ts';
 import { omissionLines, unusedIgnoreLines } from './omissions.ts';
 import { type RouteSummary, routeSummaries } from './routes.ts';

@@ -1,15 +1,12 @@
 /** The plug-in's part in reports. */
 
-import type { Operation, Violation } from '../../plugin-api/engine.ts';
-import {
-  type Headline,
-  indented,
-  type ReportPlugin,
-  type Result,
-  routesText,
-  type Style,
-  wrapped,
-} from '../../plugin-api/reports.ts';
+import type { ReportPlugin } from '../../reports/plugin.ts';
+import type { Result } from '../../reports/result.ts';
+import { indented, type Style, wrapped } from '../../reports/style.ts';
+import type { Headline } from '../../reports/words/anomalies/headline.ts';
+import { routesText } from '../../reports/words/crashes.ts';
+import type { Operation } from '../../sim/check/history.ts';
+import type { Violation } from '../../sim/check/verdict.ts';
 import { type StepFault, stepFaultEvent, stepFaultText } from '../end-states.ts';
 import type { SerialEvidence } from '../evidence.ts';
 import { previewSeed, raceCoveragesOf } from '../races/results.ts';

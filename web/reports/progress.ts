@@ -1,7 +1,8 @@
 /** What a sweep with `model: self` had and had not tried when it was stopped. */
 
-import { propertiesOf } from '../../plugin-api/engine.ts';
-import { abridged, type Result } from '../../plugin-api/reports.ts';
+import type { Result } from '../../reports/result.ts';
+import { abridged } from '../../reports/words/lists.ts';
+import { propertiesOf } from '../../sim/check/plain.ts';
 import { progressIn } from '../races/progress.ts';
 import { resultsOf } from '../races/results.ts';
 

@@ -1,14 +1,11 @@
 /** Why a sweep of a web service is inconclusive, and what to do about it. */
 
-import type { SweepReason } from '../../plugin-api/engine.ts';
-import {
-  abridged,
-  counted,
-  outdatedTestAdvice,
-  type Result,
-  reasonText,
-  waiver,
-} from '../../plugin-api/reports.ts';
+import { counted } from '../../reports/numbers.ts';
+import type { Result } from '../../reports/result.ts';
+import { outdatedTestAdvice, waiver } from '../../reports/terminal/advice.ts';
+import { abridged } from '../../reports/words/lists.ts';
+import { reasonText } from '../../reports/words/reasons.ts';
+import type { SweepReason } from '../../sim/engine/search/sweep-result.ts';
 import { previewSeed } from '../races/results.ts';
 import type { WebReason } from '../races/unproven.ts';
 import { idleFieldsText, varyingAdvice } from './covered.ts';

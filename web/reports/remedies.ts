@@ -1,7 +1,7 @@
 /** The usual mistakes behind races and wrong end states, and their usual fixes. `web/docs/patterns.md` has examples of the main ones. */
 
-import type { RequestPattern } from '../../plugin-api/engine.ts';
-import type { Remedy } from '../../plugin-api/reports.ts';
+import type { Remedy } from '../../reports/plugin.ts';
+import type { RequestPattern } from '../../sim/http/explain/patterns.ts';
 import type { Pattern } from '../explain/patterns.ts';
 
 const inMemory =

@@ -1,7 +1,10 @@
 /** What a sweep has done about the routes of a service. */
 
-import type { Interruption, Sweep } from '../../plugin-api/engine.ts';
-import { abridged, counted, type Result } from '../../plugin-api/reports.ts';
+import { counted } from '../../reports/numbers.ts';
+import type { Result } from '../../reports/result.ts';
+import { abridged } from '../../reports/words/lists.ts';
+import type { Interruption } from '../../sim/engine/scenario/interruption.ts';
+import type { Sweep } from '../../sim/engine/search/sweep-result.ts';
 import type { EndStateTable } from '../end-states.ts';
 import { raceCoveragesOf, resultsOf } from '../races/results.ts';
 import { type RouteRow, type TestedRoutes, testedRoutesOf } from '../routes/tested-routes.ts';

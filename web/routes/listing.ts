@@ -1,16 +1,17 @@
 /** Asks the programs of a trial run for their routes. */
-import {
-  deliver,
-  fill,
-  type Host,
-  planRequests,
-  type RequestPlan,
-  type RequestSettings,
-  type Scenario,
-  type TrialInspection,
-  User,
-} from '../../plugin-api/engine.ts';
-import { type ApplicationRoute, defined, isWrite, RouteFinder, titleOf } from '../../plugin-api/node.ts';
+
+import type { Host } from '../../protocols/host.ts';
+import type { TrialInspection } from '../../sim/engine/run/drivers/trial.ts';
+import type { Scenario } from '../../sim/engine/scenario/scenario.ts';
+import { deliver } from '../../sim/http/client/exchange.ts';
+import { fill } from '../../sim/http/requests/fill.ts';
+import type { RequestSettings } from '../../sim/http/requests/notation.ts';
+import { planRequests, type RequestPlan } from '../../sim/http/requests/plan.ts';
+import { titleOf } from '../../sim/http/requests/routes.ts';
+import { RouteFinder } from '../../sim/http/routes/finder.ts';
+import { type ApplicationRoute, isWrite } from '../../sim/http/routes/route.ts';
+import { defined } from '../../sim/http/routes/schemas.ts';
+import { User } from '../../sim/http/workload/user.ts';
 import { programsOf } from './programs.ts';
 import { testedRoutes } from './table.ts';
 import type { ListedRoutes, RouteRow, ServedRoute } from './tested-routes.ts';

@@ -2,25 +2,16 @@
 
 import { z } from 'zod';
 
-import {
-  hintFor,
-  type Issue,
-  isComparedSerially,
-  isRoutePattern,
-  lineOf,
-  nameOf,
-  needsSelfModel,
-  planRequests,
-  type RequestSettings,
-  type RequestTemplate,
-  requestSteps,
-  type Scenario,
-  selects,
-  text,
-  titleOf,
-  type Workload,
-  type WorkloadSpec,
-} from '../../plugin-api/engine.ts';
+import { hintFor } from '../../sim/check/names/nearest.ts';
+import type { Workload } from '../../sim/engine/scenario/catalogue/workload.ts';
+import { nameOf, text } from '../../sim/engine/scenario/notation/values.ts';
+import { needsSelfModel } from '../../sim/engine/scenario/notation/workload-model.ts';
+import type { Issue } from '../../sim/engine/scenario/problem.ts';
+import type { Scenario, WorkloadSpec } from '../../sim/engine/scenario/scenario.ts';
+import { isComparedSerially } from '../../sim/engine/scenario/self-model.ts';
+import { type RequestSettings, requestSteps } from '../../sim/http/requests/notation.ts';
+import { planRequests, type RequestTemplate } from '../../sim/http/requests/plan.ts';
+import { isRoutePattern, lineOf, selects, titleOf } from '../../sim/http/requests/routes.ts';
 
 const namedLists = z.record(z.string(), z.array(z.string())).optional();
 

@@ -1,6 +1,8 @@
 /** The programs to which the requests of a scenario go. */
 
-import { entryNamedBy, type Machines, originOf, type RequestPlan, stepsOf } from '../../plugin-api/engine.ts';
+import { entryNamedBy } from '../../sim/engine/scenario/hosts.ts';
+import type { Machines } from '../../sim/engine/scenario/machines/spec.ts';
+import { originOf, type RequestPlan, stepsOf } from '../../sim/http/requests/plan.ts';
 
 /** The name in `machines` of the program that serves a URL, directly or behind a load balancer. Undefined for any other kind of machine. */
 export function programAt(url: string, machines: Machines): string | undefined {

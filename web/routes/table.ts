@@ -1,20 +1,11 @@
 /** Computes route coverage: which of the routes that the programs currently serve were tested, and why the others were not. */
 
-import {
-  distinctBy,
-  isSelected,
-  lineOf,
-  namesRoute,
-  type Outcome,
-  planRequests,
-  type RequestTemplate,
-  routesFor,
-  type Scenario,
-  type Sweep,
-  type SweepReason,
-  stepsOf,
-  titleOf,
-} from '../../plugin-api/engine.ts';
+import { distinctBy } from '../../sim/check/collections.ts';
+import type { Outcome } from '../../sim/engine/run/outcome.ts';
+import type { Scenario } from '../../sim/engine/scenario/scenario.ts';
+import type { Sweep, SweepReason } from '../../sim/engine/search/sweep-result.ts';
+import { planRequests, type RequestTemplate, stepsOf } from '../../sim/http/requests/plan.ts';
+import { isSelected, lineOf, namesRoute, routesFor, titleOf } from '../../sim/http/requests/routes.ts';
 import { raceCoveragesOf } from '../races/results.ts';
 import { hasAgenda } from '../races/sweep.ts';
 import type { WebReason } from '../races/unproven.ts';

@@ -1,5 +1,7 @@
 /** A sweep cannot pass while a route that writes is untested, unless its scenario only claims to test some. */
-import type { Outcome, RequestSettings, Scenario } from '../../plugin-api/engine.ts';
+import type { Outcome } from '../../sim/engine/run/outcome.ts';
+import type { Scenario } from '../../sim/engine/scenario/scenario.ts';
+import type { RequestSettings } from '../../sim/http/requests/notation.ts';
 import { raceCoveragesOf } from '../races/results.ts';
 import type { TestedRoutes } from './tested-routes.ts';
 

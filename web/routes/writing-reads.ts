@@ -1,5 +1,6 @@
 /** Finds the `GET` routes that write, such as a link that confirms an address, by sending a request to each. */
-import { type Access, writtenBy } from '../../plugin-api/engine.ts';
+import type { Access } from '../../sim/engine/world/programs/accesses.ts';
+import { writtenBy } from '../../sim/engine/world/programs/read-write-sets.ts';
 import { patternOf } from '../races/survey/routine.ts';
 import type { ServedRoute } from './tested-routes.ts';
 

@@ -1,6 +1,6 @@
 /** Points a report to the section of the documentation that has examples of its bug. */
 
-import type { Counterexample } from '../../plugin-api/engine.ts';
+import type { Counterexample } from '../../sim/engine/explain/counterexample.ts';
 
 /** The patterns that have a section in `web/docs/patterns.md`. A report says all that there is to say about the others. */
 export const illustratedPatterns: readonly string[] = [

@@ -1,17 +1,12 @@
 /** Limits the sweep of a service to some routes. */
 
-import {
-  isSelected,
-  planRequests,
-  type RequestSettings,
-  type RequestTemplate,
-  type Scenario,
-  selects,
-  stepsOf,
-} from '../../plugin-api/engine.ts';
-import { sha256 } from '../../plugin-api/node.ts';
-import type { AcceptedFinding } from '../../plugin-api/reports.ts';
-import type { Loaded } from '../../plugin-api/sweep.ts';
+import type { AcceptedFinding } from '../../reports/result.ts';
+import type { Scenario } from '../../sim/engine/scenario/scenario.ts';
+import type { RequestSettings } from '../../sim/http/requests/notation.ts';
+import { planRequests, type RequestTemplate, stepsOf } from '../../sim/http/requests/plan.ts';
+import { isSelected, selects } from '../../sim/http/requests/routes.ts';
+import { sha256 } from '../../sim/platform/program-hash.ts';
+import type { Loaded } from '../../sim/sweep/load/load.ts';
 import { isLimited } from '../races/sweep.ts';
 
 const settingsOf = ({ scenario }: Loaded): RequestSettings => scenario.workload.settings ?? {};

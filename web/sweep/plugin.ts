@@ -1,6 +1,7 @@
 /** The plug-in's part in sweeps: which routes a service has and which were tested, and what its findings mean. */
 
-import type { FindingsPlugin, SweepPlugin } from '../../plugin-api/sweep.ts';
+import type { FindingsPlugin } from '../../sim/sweep/findings/plugin.ts';
+import type { SweepPlugin } from '../../sim/sweep/runner/plugin.ts';
 import { detailsWithSuccess, endStateKind } from '../end-states.ts';
 import { leavesDamage } from '../races/judge/harm.ts';
 import type { WebControls, WebHooks } from '../races/options.ts';

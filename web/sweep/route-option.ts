@@ -1,9 +1,9 @@
 /** `--route`. */
 
-import { near, quoted } from '../../plugin-api/commands.ts';
-import { lineOf, selects, titleOf } from '../../plugin-api/engine.ts';
-import { UsageError } from '../../plugin-api/node.ts';
-import type { Loaded } from '../../plugin-api/sweep.ts';
+import { near, quoted } from '../../sim/cli/arguments.ts';
+import { lineOf, selects, titleOf } from '../../sim/http/requests/routes.ts';
+import { UsageError } from '../../sim/platform/usage-error.ts';
+import type { Loaded } from '../../sim/sweep/load/load.ts';
 import { hasRoutes } from '../routes/table.ts';
 import { limitedTo, requestsOf } from './limit.ts';
 

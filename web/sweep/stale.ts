@@ -1,9 +1,13 @@
 /** Finds the accepted findings whose bugs are gone. If they stayed, they would accept those bugs when they come back. */
 
-import { type Outcome, planRequests, type SweepFacts, selects, stepsOf } from '../../plugin-api/engine.ts';
-import { near } from '../../plugin-api/node.ts';
-import type { AcceptedFinding, ReportedFinding } from '../../plugin-api/reports.ts';
-import type { AcceptedFindings, FindingSubject } from '../../plugin-api/sweep.ts';
+import type { AcceptedFinding, ReportedFinding } from '../../reports/result.ts';
+import type { Outcome } from '../../sim/engine/run/outcome.ts';
+import type { SweepFacts } from '../../sim/engine/search/sweep-result.ts';
+import { planRequests, stepsOf } from '../../sim/http/requests/plan.ts';
+import { selects } from '../../sim/http/requests/routes.ts';
+import { near } from '../../sim/sandbox/modules/module-error.ts';
+import type { AcceptedFindings } from '../../sim/sweep/findings/accepted-findings.ts';
+import type { FindingSubject } from '../../sim/sweep/findings/subject.ts';
 import { type RaceCoverage, raceCoveragesOf, resultsOf } from '../races/results.ts';
 import type { WebScenario } from '../races/scenario.ts';
 import { isLimited } from '../races/sweep.ts';

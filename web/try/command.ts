@@ -1,17 +1,14 @@
 /** `skerry try`: sends a few requests to a service once, and shows what each of them does. */
 
 import { existsSync } from 'node:fs';
-import {
-  type Command,
-  type CommandContext,
-  type ExitCode,
-  exitCodes,
-  jsonOption,
-  type ParsedArgs,
-  scenarioFiles,
-} from '../../plugin-api/commands.ts';
-import { masked, UsageError, version } from '../../plugin-api/node.ts';
-import { defaultScenario } from '../../plugin-api/sweep.ts';
+import type { Command, CommandContext, ParsedArgs } from '../../sim/cli/command.ts';
+import { type ExitCode, exitCodes } from '../../sim/cli/exit.ts';
+import { jsonOption } from '../../sim/cli/options.ts';
+import { scenarioFiles } from '../../sim/cli/targets.ts';
+import { version } from '../../sim/platform/installation.ts';
+import { UsageError } from '../../sim/platform/usage-error.ts';
+import { masked } from '../../sim/programs/secrets/secrets.ts';
+import { defaultScenario } from '../../sim/sweep/load/scenario-files.ts';
 import { haveAllSucceeded, tryData, tryLines } from './report.ts';
 
 export const tryCommand: Command = {

@@ -1,28 +1,19 @@
 /** Turns a scenario and the arguments of `skerry try` into a workload. The scenario needs nothing but its machines. */
 import { existsSync } from 'node:fs';
 import { dirname } from 'node:path';
-import {
-  check,
-  type DataMap,
-  type Draft,
-  hintFor,
-  type Issue,
-  isMap,
-  propertiesOf,
-  type RequestSettings,
-  readYaml,
-  requestIssues,
-  requestKeys,
-} from '../../plugin-api/engine.ts';
-import { badScenarios, textIn, UsageError } from '../../plugin-api/node.ts';
-import {
-  type Loaded,
-  learntFileOf,
-  loadScenario,
-  readDraft,
-  withBases,
-  writtenBases,
-} from '../../plugin-api/sweep.ts';
+import { hintFor } from '../../sim/check/names/nearest.ts';
+import { isMap, propertiesOf } from '../../sim/check/plain.ts';
+import { check } from '../../sim/engine/scenario/notation/issues.ts';
+import type { DataMap, Draft } from '../../sim/engine/scenario/notation/source.ts';
+import { readYaml } from '../../sim/engine/scenario/notation/yaml.ts';
+import type { Issue } from '../../sim/engine/scenario/problem.ts';
+import { requestIssues } from '../../sim/http/requests/issues.ts';
+import { type RequestSettings, requestKeys } from '../../sim/http/requests/notation.ts';
+import { badScenarios, UsageError } from '../../sim/platform/usage-error.ts';
+import { textIn } from '../../sim/programs/commands/files.ts';
+import { readDraft, withBases, writtenBases } from '../../sim/sweep/load/drafts.ts';
+import { type Loaded, loadScenario } from '../../sim/sweep/load/load.ts';
+import { learntFileOf } from '../../sim/sweep/load/scenario-files.ts';
 
 export interface TryPlan {
   readonly loaded: Loaded;

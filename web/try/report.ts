@@ -1,27 +1,18 @@
 /** The output of `skerry try`: text and JSON. */
-import {
-  locationText,
-  type MissingFeature,
-  type RunReason,
-  type SourceLocation,
-  type TraceEventOf,
-  type UnhealthyProgram,
-  type Unsupported,
-} from '../../plugin-api/engine.ts';
-import {
-  briefly,
-  counted,
-  cut,
-  missingFeatureLines,
-  onOneLine,
-  outcomeText,
-  queryText,
-  reasonText,
-  type Style,
-  startUpLines,
-  unsupportedText,
-  wrapped,
-} from '../../plugin-api/reports.ts';
+
+import { counted } from '../../reports/numbers.ts';
+import { cut, onOneLine } from '../../reports/printable.ts';
+import { type Style, wrapped } from '../../reports/style.ts';
+import { startUpLines } from '../../reports/terminal/unhealthy.ts';
+import { missingFeatureLines } from '../../reports/words/missing-features.ts';
+import { reasonText } from '../../reports/words/reasons.ts';
+import { briefly, outcomeText, queryText } from '../../reports/words/statements.ts';
+import { unsupportedText } from '../../reports/words/unsupported.ts';
+import type { UnhealthyProgram, Unsupported } from '../../sim/engine/run/outcome.ts';
+import { locationText } from '../../sim/engine/source-location.ts';
+import type { RunReason } from '../../sim/engine/verdict/reason.ts';
+import type { SourceLocation, TraceEventOf } from '../../sim/engine/world/events.ts';
+import type { MissingFeature } from '../../sim/engine/world/programs/missing-features.ts';
 
 /** What the programs have done for a request. */
 export interface ProgramActivity {

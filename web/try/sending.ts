@@ -1,24 +1,17 @@
 /** The run of `skerry try`: the clients sign in as in any other run, and the first of them sends each request once. */
-import {
-  type ActiveDriver,
-  type Bindings,
-  Clients,
-  type DriverContext,
-  type Flow,
-  firstTargetOf,
-  type Host,
-  isSuccess,
-  lasting,
-  type Machine,
-  type Note,
-  type ProgramClient,
-  planRequests,
-  type RequestTemplate,
-  type SetUpFailure,
-  User,
-  type WorkloadContext,
-  workloadOf,
-} from '../../plugin-api/engine.ts';
+
+import type { ProgramClient } from '../../protocols/clients.ts';
+import type { Host } from '../../protocols/host.ts';
+import type { ActiveDriver, DriverContext } from '../../sim/engine/run/driver.ts';
+import { Clients } from '../../sim/engine/run/drivers/clients.ts';
+import type { SetUpFailure, WorkloadContext } from '../../sim/engine/scenario/catalogue/workload.ts';
+import { workloadOf } from '../../sim/engine/scenario/notation/workload-model.ts';
+import type { Machine } from '../../sim/engine/world/machines/machine.ts';
+import { firstTargetOf } from '../../sim/http/requests/notation.ts';
+import { type Flow, planRequests, type RequestTemplate } from '../../sim/http/requests/plan.ts';
+import type { Bindings, Note } from '../../sim/http/workload/memory.ts';
+import { isSuccess, User } from '../../sim/http/workload/user.ts';
+import { lasting } from '../../sim/http/workload/variables.ts';
 import type { TryPlan } from './plan.ts';
 
 /** A request whose turn has come. */

@@ -1,21 +1,18 @@
 /** Starts a scenario once, without faults, sends some requests, and collects what each has done. */
 
-import {
-  bodyText,
-  type Driver,
-  faultFreeScenario,
-  formatProblem,
-  healthOf,
-  isWorking,
-  locationText,
-  type Outcome,
-  parsed,
-  propertiesOf,
-  type TraceEvent,
-  type TraceEventOf,
-} from '../../plugin-api/engine.ts';
-import { LoopError, runGuarded, whereItLoops } from '../../plugin-api/node.ts';
-import { overrunReason } from '../../plugin-api/sweep.ts';
+import { isWorking } from '../../sim/check/answers.ts';
+import { propertiesOf } from '../../sim/check/plain.ts';
+import type { Driver } from '../../sim/engine/run/driver.ts';
+import { healthOf } from '../../sim/engine/run/judging/unhealthy.ts';
+import type { Outcome } from '../../sim/engine/run/outcome.ts';
+import { faultFreeScenario } from '../../sim/engine/scenario/fault-free.ts';
+import { formatProblem } from '../../sim/engine/scenario/problem.ts';
+import { locationText } from '../../sim/engine/source-location.ts';
+import type { TraceEvent, TraceEventOf } from '../../sim/engine/world/events.ts';
+import { bodyText, parsed } from '../../sim/http/messages.ts';
+import { LoopError, whereItLoops } from '../../sim/sandbox/guards/endless-loop.ts';
+import { runGuarded } from '../../sim/sandbox/harness/guarded.ts';
+import { overrunReason } from '../../sim/sweep/runner/aborted.ts';
 import { planTry } from './plan.ts';
 import type { ProgramActivity, TriedRequest, TryReport } from './report.ts';
 import { type Attempt, Sending } from './sending.ts';

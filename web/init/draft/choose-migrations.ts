@@ -1,7 +1,8 @@
 /** Finds out by experiment what prepares the databases of a project. */
 
-import { type ApplicationProject, type Database, databasesFor } from '../../../plugin-api/commands.ts';
-import { type Problem, problemLines } from '../../../plugin-api/engine.ts';
+import { type Problem, problemLines } from '../../../sim/engine/scenario/problem.ts';
+import { type Database, databasesFor } from '../../../sim/init/reading/environment.ts';
+import type { ApplicationProject } from '../../../sim/init/reading/project.ts';
 import { type StartResult, subjectOf, type TriedDraft } from './tried.ts';
 
 const createsTablesAgain = (draft: TriedDraft | undefined): boolean =>

@@ -1,7 +1,7 @@
 /** The programs that run beside the service in a draft: whether they stay up, and what happens to one that does not. */
 
-import type { ApplicationProject } from '../../../plugin-api/commands.ts';
-import type { Machine } from '../../../plugin-api/engine.ts';
+import type { Machine } from '../../../sim/engine/world/machines/machine.ts';
+import type { ApplicationProject } from '../../../sim/init/reading/project.ts';
 import type { DirectedWorld } from '../../races/lab/directed-world.ts';
 import type { TriedDraft } from './tried.ts';
 

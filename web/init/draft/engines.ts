@@ -1,9 +1,11 @@
 /** Gives a database the embedded engine if its real server cannot run on this computer. */
 
-import type { ApplicationProject, Database } from '../../../plugin-api/commands.ts';
-import type { DataMap } from '../../../plugin-api/engine.ts';
-import { DatabaseError, kinds } from '../../../plugin-api/node.ts';
-import { engineOverride } from '../../../plugin-api/sweep.ts';
+import type { DataMap } from '../../../sim/engine/scenario/notation/source.ts';
+import type { Database } from '../../../sim/init/reading/environment.ts';
+import type { ApplicationProject } from '../../../sim/init/reading/project.ts';
+import { DatabaseError } from '../../../sim/programs/databases/engine.ts';
+import { kinds } from '../../../sim/programs/databases/kinds.ts';
+import { engineOverride } from '../../../sim/sweep/load/engine-override.ts';
 
 /**
  * Decides which databases use the embedded engine. A scenario may be shared, so its existing databases never switch to that engine, and

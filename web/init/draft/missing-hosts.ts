@@ -2,7 +2,7 @@
  * Finds the other services that a program failed to reach. External hosts and databases are left out: the former are mocked automatically,
  * and the latter are repaired separately.
  */
-import { serviceAt } from '../../../plugin-api/commands.ts';
+import { serviceAt } from '../../../sim/init/reading/environment.ts';
 import type { Unreached } from './symptoms.ts';
 
 export interface MissingHost {

@@ -1,7 +1,10 @@
 /** Adds mocks for the outside hosts and mail servers that a service calls during its trial. */
 
-import { asString, type MissingFeature, propertiesOf, type World } from '../../../plugin-api/engine.ts';
-import { mailConnectionEvent, placesOf } from '../../../plugin-api/node.ts';
+import { asString, propertiesOf } from '../../../sim/check/plain.ts';
+import type { MissingFeature } from '../../../sim/engine/world/programs/missing-features.ts';
+import type { World } from '../../../sim/engine/world/world.ts';
+import { mailConnectionEvent } from '../../../sim/http/servers/mock.ts';
+import { placesOf } from '../../../sim/http/servers/openid.ts';
 
 /** What the runs of a trial have shown. */
 export interface OutsideCalls {

@@ -1,21 +1,19 @@
 /** Gives a program what it lacks to start or to answer at all: variables, tables, a database, or another address, name or user for one. */
 
+import { insistsOnSsl } from '../../../reports/words/known-errors.ts';
+import { problemLines } from '../../../sim/engine/scenario/problem.ts';
+import { guesses } from '../../../sim/http/guesses.ts';
+import { preparations } from '../../../sim/init/reading/databases.ts';
 import {
-  type ApplicationProject,
   type Database,
-  type DraftProgram,
   databasesFor,
   plausibleValue,
-  preparations,
-  programsOf,
   settingFor,
   settingOf,
   usualDatabases,
   usualPorts,
-} from '../../../plugin-api/commands.ts';
-import { problemLines } from '../../../plugin-api/engine.ts';
-import { guesses } from '../../../plugin-api/node.ts';
-import { insistsOnSsl } from '../../../plugin-api/reports.ts';
+} from '../../../sim/init/reading/environment.ts';
+import { type ApplicationProject, type DraftProgram, programsOf } from '../../../sim/init/reading/project.ts';
 import { migrationsIn } from '../stack/schemas.ts';
 import { type StartResult, subjectOf, type TriedDraft } from './tried.ts';
 import { afterMigration, keepsData } from './trouble.ts';

@@ -1,7 +1,9 @@
 /** Watches a trial for the facts that explain why a service fails as a whole. */
 
-import { type Access, propertiesOf, type World } from '../../../plugin-api/engine.ts';
-import { guesses } from '../../../plugin-api/node.ts';
+import { propertiesOf } from '../../../sim/check/plain.ts';
+import type { Access } from '../../../sim/engine/world/programs/accesses.ts';
+import type { World } from '../../../sim/engine/world/world.ts';
+import { guesses } from '../../../sim/http/guesses.ts';
 
 /** An address that a program failed to connect to. */
 export interface Unreached {

@@ -1,7 +1,8 @@
 /** What has happened when a draft of a scenario was tried. */
 
-import type { ApplicationProject, DraftProgram } from '../../../plugin-api/commands.ts';
-import type { Problem, UnhealthyProgram, Unsupported } from '../../../plugin-api/engine.ts';
+import type { UnhealthyProgram, Unsupported } from '../../../sim/engine/run/outcome.ts';
+import type { Problem } from '../../../sim/engine/scenario/problem.ts';
+import type { ApplicationProject, DraftProgram } from '../../../sim/init/reading/project.ts';
 import type { Symptoms } from './symptoms.ts';
 import type { Trouble } from './trouble-text.ts';
 

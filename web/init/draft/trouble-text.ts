@@ -1,6 +1,6 @@
 /** Why a service fails as a whole, and what cures that, in words. */
 
-import { sslCure } from '../../../plugin-api/reports.ts';
+import { sslCure } from '../../../reports/words/known-errors.ts';
 
 export interface Trouble {
   /** Whether it does not start, or all or most of its routes fail. */

@@ -1,5 +1,8 @@
 /** Finds the one cause for which a service does not start or nearly all its routes fail, and the change to its machines that cures it. */
 
+import { insistsOnSsl, lastWordsOf } from '../../../reports/words/known-errors.ts';
+import { isCommand } from '../../../sim/engine/scenario/machines/command.ts';
+import { guesses } from '../../../sim/http/guesses.ts';
 import {
   type Database,
   databasesFor,
@@ -7,10 +10,7 @@ import {
   pointedAt,
   serviceAt,
   usualDatabases,
-} from '../../../plugin-api/commands.ts';
-import { isCommand } from '../../../plugin-api/engine.ts';
-import { guesses } from '../../../plugin-api/node.ts';
-import { insistsOnSsl, lastWordsOf } from '../../../plugin-api/reports.ts';
+} from '../../../sim/init/reading/environment.ts';
 import type { Unreached } from './symptoms.ts';
 import type { StartResult } from './tried.ts';
 import type { Trouble } from './trouble-text.ts';

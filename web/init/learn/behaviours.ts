@@ -5,8 +5,9 @@
  */
 
 import { isDeepStrictEqual } from 'node:util';
-import type { FullStep } from '../../../plugin-api/engine.ts';
-import { guesses, isWrite } from '../../../plugin-api/node.ts';
+import { guesses } from '../../../sim/http/guesses.ts';
+import type { FullStep } from '../../../sim/http/requests/notation.ts';
+import { isWrite } from '../../../sim/http/routes/route.ts';
 import type { LearntRequest, RouteFeature, SentField, ServiceKnowledge } from './knowledge.ts';
 import { withFields } from './requests/fields.ts';
 import { featureName, freeName } from './requests/names.ts';

@@ -1,7 +1,9 @@
 /** Which routes of a service work, and why the others are left out. */
 
-import { type FullStep, lineOf, planRequests, routesFor } from '../../../plugin-api/engine.ts';
-import { type ApplicationRoute, isWrite, titleOf } from '../../../plugin-api/node.ts';
+import type { FullStep } from '../../../sim/http/requests/notation.ts';
+import { planRequests } from '../../../sim/http/requests/plan.ts';
+import { lineOf, routesFor, titleOf } from '../../../sim/http/requests/routes.ts';
+import { type ApplicationRoute, isWrite } from '../../../sim/http/routes/route.ts';
 import { isReadEverywhere } from './behaviours.ts';
 import type { Obstacle, ServiceKnowledge } from './knowledge.ts';
 import { isLogout } from './requests/names.ts';

@@ -1,6 +1,6 @@
 /** What has been learnt about a service. It is plain data, so learning can go on in another run or another worker. */
-import type { FullStep, SetUpStep, StatementStep } from '../../../plugin-api/engine.ts';
-import type { ApplicationRoute, RouteLink } from '../../../plugin-api/node.ts';
+import type { FullStep, SetUpStep, StatementStep } from '../../../sim/http/requests/notation.ts';
+import type { ApplicationRoute, RouteLink } from '../../../sim/http/routes/route.ts';
 import type { WorkingRequest } from '../../races/survey/preconditions.ts';
 
 export interface ServiceKnowledge {

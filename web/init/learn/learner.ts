@@ -3,8 +3,14 @@
  * works (after Atlidakis et al., *RESTler: Stateful REST API Fuzzing*, ICSE 2019, §III).
  */
 
-import { type FullStep, fillJson, find, type Received, variablesIn } from '../../../plugin-api/engine.ts';
-import { type ApplicationRoute, guesses, isWrite, shapeOf, titleOf } from '../../../plugin-api/node.ts';
+import { guesses } from '../../../sim/http/guesses.ts';
+import type { Received } from '../../../sim/http/messages.ts';
+import type { FullStep } from '../../../sim/http/requests/notation.ts';
+import { titleOf } from '../../../sim/http/requests/routes.ts';
+import { find } from '../../../sim/http/responses/captures.ts';
+import { shapeOf } from '../../../sim/http/routes/paths.ts';
+import { type ApplicationRoute, isWrite } from '../../../sim/http/routes/route.ts';
+import { fillJson, variablesIn } from '../../../sim/http/template.ts';
 import { BehaviourSearch } from './behaviours.ts';
 import type { HeaderTemplates, LearntRequest, Setback } from './knowledge.ts';
 import { brokenWriteIdOf, failsAfterWrite } from './requests/broken-writes.ts';

@@ -4,14 +4,11 @@
  */
 
 import { isDeepStrictEqual } from 'node:util';
-import {
-  changedBy,
-  isThrottled,
-  isWorking,
-  type ListedRequest,
-  variablesIn,
-} from '../../../plugin-api/engine.ts';
-import { isWrite } from '../../../plugin-api/node.ts';
+import { isThrottled, isWorking } from '../../../sim/check/answers.ts';
+import { changedBy } from '../../../sim/engine/world/programs/read-write-sets.ts';
+import { isWrite } from '../../../sim/http/routes/route.ts';
+import type { ListedRequest } from '../../../sim/http/serial-support.ts';
+import { variablesIn } from '../../../sim/http/template.ts';
 import { sequenceOf } from '../../races/experiment.ts';
 import { WorldEnded } from '../../races/lab/bench.ts';
 import { Lab, unlessAbandoned } from '../../races/lab/lab.ts';

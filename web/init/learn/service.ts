@@ -1,23 +1,17 @@
 /** Learns the service in the working directory: starts it, finds out what each route can do, and writes that down for its scenario. */
 
-import {
-  type ApplicationProject,
-  missedAmong,
-  preparations,
-  programsOf,
-  usualDatabases,
-} from '../../../plugin-api/commands.ts';
-import {
-  type DataMap,
-  firstTargetOf,
-  isMap,
-  type Problem,
-  parseDuration,
-  propertiesOf,
-  type RequestSettings,
-} from '../../../plugin-api/engine.ts';
-import { badScenarios, titleOf, UsageError, WatchedWorker } from '../../../plugin-api/node.ts';
-import { type Loaded, loadScenario } from '../../../plugin-api/sweep.ts';
+import { isMap, propertiesOf } from '../../../sim/check/plain.ts';
+import type { DataMap } from '../../../sim/engine/scenario/notation/source.ts';
+import { parseDuration } from '../../../sim/engine/scenario/notation/units.ts';
+import type { Problem } from '../../../sim/engine/scenario/problem.ts';
+import { firstTargetOf, type RequestSettings } from '../../../sim/http/requests/notation.ts';
+import { titleOf } from '../../../sim/http/requests/routes.ts';
+import { preparations } from '../../../sim/init/reading/databases.ts';
+import { missedAmong, usualDatabases } from '../../../sim/init/reading/environment.ts';
+import { type ApplicationProject, programsOf } from '../../../sim/init/reading/project.ts';
+import { badScenarios, UsageError } from '../../../sim/platform/usage-error.ts';
+import { WatchedWorker } from '../../../sim/sandbox/harness/watched.ts';
+import { type Loaded, loadScenario } from '../../../sim/sweep/load/load.ts';
 import { chooseMigrations } from '../draft/choose-migrations.ts';
 import { withoutFailedCompanion } from '../draft/companions.ts';
 import { obstacleTo, withEngines } from '../draft/engines.ts';

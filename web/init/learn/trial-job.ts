@@ -1,8 +1,9 @@
 /** The job of the worker in which `skerry init` tries the service of a draft. */
 
-import { problemLines } from '../../../plugin-api/engine.ts';
-import { type JobContext, ModuleError } from '../../../plugin-api/node.ts';
-import { loadScenario } from '../../../plugin-api/sweep.ts';
+import { problemLines } from '../../../sim/engine/scenario/problem.ts';
+import { ModuleError } from '../../../sim/sandbox/modules/module-error.ts';
+import type { JobContext } from '../../../sim/sandbox/threads/job.ts';
+import { loadScenario } from '../../../sim/sweep/load/load.ts';
 import { ServiceTrial, type TrialPlan, type TrialResult } from './trial.ts';
 import { logAttempt } from './watched-service.ts';
 

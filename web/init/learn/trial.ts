@@ -1,23 +1,22 @@
 /** Runs a service, simulated and without faults, to find its port and to learn its requests. */
 
-import {
-  asWritten,
-  bodyText,
-  entriesOf,
-  faultFreeScenario,
-  type Heartbeat,
-  healthOf,
-  type Machine,
-  type Machines,
-  type Outgoing,
-  type ProgramSpec,
-  postgresPrimaries,
-  type RequestSettings,
-  type Run,
-  variablesIn,
-} from '../../../plugin-api/engine.ts';
-import { providersIn, RouteFinder, titleOf, unguarded, withGuards } from '../../../plugin-api/node.ts';
-import type { Loaded } from '../../../plugin-api/sweep.ts';
+import type { Heartbeat } from '../../../sim/engine/kernel/heartbeat.ts';
+import type { Run } from '../../../sim/engine/run/build.ts';
+import { healthOf } from '../../../sim/engine/run/judging/unhealthy.ts';
+import { faultFreeScenario } from '../../../sim/engine/scenario/fault-free.ts';
+import { postgresPrimaries } from '../../../sim/engine/scenario/invariants.ts';
+import { entriesOf, type Machines, type ProgramSpec } from '../../../sim/engine/scenario/machines/spec.ts';
+import type { Machine } from '../../../sim/engine/world/machines/machine.ts';
+import { bodyText, type Outgoing } from '../../../sim/http/messages.ts';
+import { asWritten } from '../../../sim/http/requests/local-steps.ts';
+import type { RequestSettings } from '../../../sim/http/requests/notation.ts';
+import { titleOf } from '../../../sim/http/requests/routes.ts';
+import { RouteFinder } from '../../../sim/http/routes/finder.ts';
+import { providersIn } from '../../../sim/http/servers/openid.ts';
+import { variablesIn } from '../../../sim/http/template.ts';
+import { unguarded } from '../../../sim/sandbox/guards/guards.ts';
+import { withGuards } from '../../../sim/sandbox/harness/guarded.ts';
+import type { Loaded } from '../../../sim/sweep/load/load.ts';
 import { type LaunchWorld, WorldEnded } from '../../races/lab/bench.ts';
 import { DirectedWorld, launcherOf } from '../../races/lab/directed-world.ts';
 import { testedSystem } from '../../races/run.ts';

@@ -3,7 +3,11 @@
 import { createHash } from 'node:crypto';
 import { rmSync } from 'node:fs';
 import { deserialize, serialize } from 'node:v8';
-import { maskedExcept, textIn, unwritable, version, writeWithFolder } from '../../../plugin-api/node.ts';
+import { version } from '../../../sim/platform/installation.ts';
+import { unwritable } from '../../../sim/platform/usage-error.ts';
+import { textIn } from '../../../sim/programs/commands/files.ts';
+import { maskedExcept } from '../../../sim/programs/secrets/secrets.ts';
+import { writeWithFolder } from '../../../sim/sandbox/modules/whole-file.ts';
 import { sourceText } from '../source-text.ts';
 import type { Obstacle, ServiceKnowledge } from './knowledge.ts';
 import type { ScenarioFiles } from './scenario/files.ts';

@@ -6,22 +6,16 @@
 
 import { writeSync } from 'node:fs';
 import { debuglog, stripVTControlCharacters } from 'node:util';
-import {
-  type Access,
-  bodyText,
-  CookieJar,
-  changedBy,
-  connectionOf,
-  deliver,
-  guessRoute,
-  intersect,
-  isSql,
-  listens,
-  type Machine,
-  type Outgoing,
-  type Sender,
-} from '../../../plugin-api/engine.ts';
-import { masked, unguarded } from '../../../plugin-api/node.ts';
+import type { Machine } from '../../../sim/engine/world/machines/machine.ts';
+import type { Access } from '../../../sim/engine/world/programs/accesses.ts';
+import { changedBy, intersect, isSql } from '../../../sim/engine/world/programs/read-write-sets.ts';
+import { CookieJar } from '../../../sim/http/client/cookies.ts';
+import { deliver, listens, type Sender } from '../../../sim/http/client/exchange.ts';
+import { bodyText, type Outgoing } from '../../../sim/http/messages.ts';
+import { connectionOf } from '../../../sim/http/workload/user.ts';
+import { guessRoute } from '../../../sim/programs/requests.ts';
+import { masked } from '../../../sim/programs/secrets/secrets.ts';
+import { unguarded } from '../../../sim/sandbox/guards/guards.ts';
 import { suspectMockIn } from '../../races/judge/leftovers.ts';
 import type { DirectedWorld } from '../../races/lab/directed-world.ts';
 import { prospectOf } from '../../races/survey/prospects.ts';

@@ -1,7 +1,9 @@
 /** Points the variables with which services find each other at their machines. */
 
-import { type Addressee, type EnvironmentVariables, settingOf } from '../../../plugin-api/commands.ts';
-import { guesses, wordsOf } from '../../../plugin-api/node.ts';
+import { guesses, wordsOf } from '../../../sim/http/guesses.ts';
+import { settingOf } from '../../../sim/init/reading/environment.ts';
+import type { EnvironmentVariables } from '../../../sim/init/reading/scripts.ts';
+import type { Addressee } from '../../../sim/init/stack/member.ts';
 
 /** A variable that leads to a service. */
 export interface ServiceLink {

@@ -1,18 +1,11 @@
 /** Finds out to which databases a member of a stack connects, and by which variables. */
 
-import {
-  type ComposeService,
-  type Database,
-  defaultsIn,
-  findDatabases,
-  mentions,
-  type StackMember,
-  serviceOfImage,
-  settingOf,
-  usualPorts,
-  within,
-} from '../../../plugin-api/commands.ts';
-import { guesses, wordsOf } from '../../../plugin-api/node.ts';
+import { guesses, wordsOf } from '../../../sim/http/guesses.ts';
+import { findDatabases, serviceOfImage } from '../../../sim/init/reading/databases.ts';
+import { type Database, settingOf, usualPorts } from '../../../sim/init/reading/environment.ts';
+import type { ComposeService } from '../../../sim/init/stack/compose-services.ts';
+import { mentions, type StackMember, within } from '../../../sim/init/stack/member.ts';
+import { defaultsIn } from '../../../sim/init/stack/variables.ts';
 import { isAt, isLocalHost, isNamedAfter } from './addresses.ts';
 
 export interface DatabaseUse {

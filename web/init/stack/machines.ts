@@ -1,23 +1,26 @@
 /** Drafts the machines of a stack: one for each service and each database, with variables that lead from one to another. */
+
+import { shellScriptsOf } from '../../../sim/init/reading/databases.ts';
 import {
-  type Addressee,
-  type ApplicationProject,
   type Database,
-  type DraftProgram,
-  defaultsIn,
   environmentOf,
-  isProxy,
-  mentions,
-  type StackMember,
-  servesHttp,
   settingFor,
   settingOf,
-  shellScriptsOf,
   usualDatabases,
+} from '../../../sim/init/reading/environment.ts';
+import {
+  type ApplicationProject,
+  type DraftProgram,
   variableNames,
+} from '../../../sim/init/reading/project.ts';
+import {
+  type Addressee,
+  mentions,
+  type StackMember,
   variablesWhere,
-  writeCount,
-} from '../../../plugin-api/commands.ts';
+} from '../../../sim/init/stack/member.ts';
+import { isProxy, servesHttp, writeCount } from '../../../sim/init/stack/signs.ts';
+import { defaultsIn } from '../../../sim/init/stack/variables.ts';
 import { machineName } from '../machine-names.ts';
 import { linksIn, type ServiceLink } from './addresses.ts';
 import { type DatabaseUse, usesOf } from './connections.ts';

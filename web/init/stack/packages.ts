@@ -1,27 +1,18 @@
 /** Finds the services and workers among the packages of a workspace. */
 import { basename } from 'node:path';
 import { parseDocument } from 'yaml';
-import {
-  applicationFolders,
-  type Code,
-  codeOf,
-  defaultsIn,
-  type EnvironmentVariables,
-  findDatabases,
-  fromFolder,
-  hasFrontEnd,
-  nearbyFolders,
-  portExpressions,
-  readManifest,
-  type StackPart,
-  servesHttp,
-  startProgram,
-  surroundingVariables,
-  variablesInFolder,
-  within,
-} from '../../../plugin-api/commands.ts';
-import { propertiesOf } from '../../../plugin-api/engine.ts';
-import { foldersBelow, guesses, isFile, textIn, UsageError } from '../../../plugin-api/node.ts';
+import { propertiesOf } from '../../../sim/check/plain.ts';
+import { guesses } from '../../../sim/http/guesses.ts';
+import type { Code } from '../../../sim/init/reading/code.ts';
+import { findDatabases } from '../../../sim/init/reading/databases.ts';
+import { codeOf } from '../../../sim/init/reading/project.ts';
+import { type EnvironmentVariables, readManifest, startProgram } from '../../../sim/init/reading/scripts.ts';
+import { applicationFolders, nearbyFolders } from '../../../sim/init/reading/workspaces.ts';
+import { fromFolder, type StackPart, within } from '../../../sim/init/stack/member.ts';
+import { hasFrontEnd, portExpressions, servesHttp } from '../../../sim/init/stack/signs.ts';
+import { defaultsIn, surroundingVariables, variablesInFolder } from '../../../sim/init/stack/variables.ts';
+import { UsageError } from '../../../sim/platform/usage-error.ts';
+import { foldersBelow, isFile, textIn } from '../../../sim/programs/commands/files.ts';
 
 /** The workspace's services and workers, plus the applications that are omitted, such as front ends. Skips libraries and tools. */
 export function packageParts(): StackPart[] {

@@ -1,25 +1,13 @@
 /** Finds out what creates the tables in one of the databases of a stack. */
 
-import {
-  asRelative,
-  fromFolder,
-  migrationCommands,
-  preparations,
-  readManifest,
-  runnable,
-  type StackMember,
-  scriptsAt,
-  shellLine,
-  within,
-} from '../../../plugin-api/commands.ts';
-import { isCommand } from '../../../plugin-api/engine.ts';
-import {
-  connectedDatabases,
-  foldersBelow,
-  guesses,
-  partForDatabase,
-  textIn,
-} from '../../../plugin-api/node.ts';
+import { isCommand } from '../../../sim/engine/scenario/machines/command.ts';
+import { guesses } from '../../../sim/http/guesses.ts';
+import { preparations, scriptsAt } from '../../../sim/init/reading/databases.ts';
+import { asRelative, migrationCommands, readManifest, runnable } from '../../../sim/init/reading/scripts.ts';
+import { shellLine } from '../../../sim/init/stack/dockerfile.ts';
+import { fromFolder, type StackMember, within } from '../../../sim/init/stack/member.ts';
+import { foldersBelow, textIn } from '../../../sim/programs/commands/files.ts';
+import { connectedDatabases, partForDatabase } from '../../../sim/programs/databases/sql-migrations.ts';
 import { isNamedAfter } from './addresses.ts';
 import { type DatabaseUse, firstLogin } from './connections.ts';
 

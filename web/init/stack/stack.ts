@@ -1,23 +1,21 @@
 /** A stack is a project with several Node services, which a Compose file or a workspace lists. */
 
+import { serviceOfImage } from '../../../sim/init/reading/databases.ts';
+import { settingOf } from '../../../sim/init/reading/environment.ts';
+import { startProgram } from '../../../sim/init/reading/scripts.ts';
+import { storeRefusal, unsupportedStoreOf } from '../../../sim/init/reading/unsupported-stores.ts';
+import { type ComposeService, readComposeServices } from '../../../sim/init/stack/compose-services.ts';
+import { containerPart } from '../../../sim/init/stack/containers.ts';
 import {
-  type ComposeService,
-  containerPart,
   mentions,
   type Outsider,
   packageOf,
-  readComposeServices,
   type StackMember,
   type StackPart,
-  servesHttp,
-  serviceOfImage,
-  settingOf,
-  startProgram,
-  storeRefusal,
-  unsupportedStoreOf,
   within,
-} from '../../../plugin-api/commands.ts';
-import { UsageError } from '../../../plugin-api/node.ts';
+} from '../../../sim/init/stack/member.ts';
+import { servesHttp } from '../../../sim/init/stack/signs.ts';
+import { UsageError } from '../../../sim/platform/usage-error.ts';
 import { packageParts } from './packages.ts';
 
 export interface ServiceStack {

@@ -3,7 +3,8 @@
  * the same experiment without the write. It performs no runs.
  */
 
-import { answerOf, writtenBy } from '../../../plugin-api/engine.ts';
+import { answerOf } from '../../../sim/check/answers.ts';
+import { writtenBy } from '../../../sim/engine/world/programs/read-write-sets.ts';
 import { replicaOf } from '../experiment.ts';
 import type { Call, Observed } from '../observation.ts';
 import { callsOf, hasSucceeded, isTurnedAway, statusOf } from '../observation.ts';

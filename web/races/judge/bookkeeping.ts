@@ -3,21 +3,21 @@
  * to tolerate differences between a run and a serial run of the same requests.
  */
 
+import { propertiesOf } from '../../../sim/check/plain.ts';
+import { isCrash } from '../../../sim/engine/scenario/interruption.ts';
 import {
-  type Change,
   changedBy,
   inheritedBy,
   intersect,
-  isCrash,
   isFileAmong,
   isSql,
   kindOfData,
-  propertiesOf,
   type ReadWriteSet,
   readBy,
   temporaryFilesIn,
   writtenBy,
-} from '../../../plugin-api/engine.ts';
+} from '../../../sim/engine/world/programs/read-write-sets.ts';
+import type { Change } from '../../../sim/engine/world/programs/store.ts';
 import { healingUsMax } from '../experiment.ts';
 import type { Observed } from '../observation.ts';
 import { callsOf, hasFault, requestAccessesIn, writesTo } from '../observation.ts';

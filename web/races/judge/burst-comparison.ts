@@ -1,6 +1,7 @@
 /** Compares a burst with serial orders. If its requests are interchangeable, a few orders are enough. */
 
-import { distinctBy, isSql } from '../../../plugin-api/engine.ts';
+import { distinctBy } from '../../../sim/check/collections.ts';
+import { isSql } from '../../../sim/engine/world/programs/read-write-sets.ts';
 import { callsOf, type Observed } from '../observation.ts';
 import type { Omission } from '../results.ts';
 import { Comparison, isRefuted, type PacedOrder } from './comparison.ts';

@@ -4,7 +4,9 @@
  * condition and its confirming run from here.
  */
 
-import { type Change, propertiesOf, writtenBy } from '../../../plugin-api/engine.ts';
+import { propertiesOf } from '../../../sim/check/plain.ts';
+import { writtenBy } from '../../../sim/engine/world/programs/read-write-sets.ts';
+import type { Change } from '../../../sim/engine/world/programs/store.ts';
 import type { Experiment } from '../experiment.ts';
 import { callsOf } from '../observation.ts';
 import { isOnlyWritten, varies } from './bookkeeping.ts';

@@ -3,15 +3,15 @@
  * conflicts, so these counters are reported as differences. Nothing shows that they are wrong, so the report must not call them a bug.
  */
 
+import { distinctBy } from '../../../sim/check/collections.ts';
+import type { Access } from '../../../sim/engine/world/programs/accesses.ts';
 import {
-  type Access,
-  type Change,
   changedBy,
-  distinctBy,
   intersect,
   readBy,
   writtenBy,
-} from '../../../plugin-api/engine.ts';
+} from '../../../sim/engine/world/programs/read-write-sets.ts';
+import type { Change } from '../../../sim/engine/world/programs/store.ts';
 import type { Call, Observed } from '../observation.ts';
 import { callsOf, hasFault, hasSucceeded, writesTo } from '../observation.ts';
 import type { DataDifference } from './difference.ts';

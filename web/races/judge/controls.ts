@@ -3,7 +3,8 @@
  * or a long wait, so they only run on demand.
  */
 
-import { answerOf, type ListedRequest } from '../../../plugin-api/engine.ts';
+import { answerOf } from '../../../sim/check/answers.ts';
+import type { ListedRequest } from '../../../sim/http/serial-support.ts';
 import type { Experiment, Round } from '../experiment.ts';
 import { sequenceOf, unscheduled } from '../experiment.ts';
 import type { Lab } from '../lab/lab.ts';

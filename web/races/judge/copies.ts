@@ -3,7 +3,9 @@
  * number of successes, instead of one for each permutation.
  */
 
-import { changedBy, distinctBy, type ListedRequest } from '../../../plugin-api/engine.ts';
+import { distinctBy } from '../../../sim/check/collections.ts';
+import { changedBy } from '../../../sim/engine/world/programs/read-write-sets.ts';
+import type { ListedRequest } from '../../../sim/http/serial-support.ts';
 import type { ClientMove, Round } from '../experiment.ts';
 import { duplicateOf, Moves, valuesOf, withValues } from '../moves.ts';
 import type { Call, Observed } from '../observation.ts';

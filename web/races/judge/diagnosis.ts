@@ -4,22 +4,19 @@
  * it.
  */
 
+import type { BugIdentity, Cause } from '../../../sim/check/cause.ts';
+import { deadlockCode } from '../../../sim/engine/explain/deadlock.ts';
+import type { Access } from '../../../sim/engine/world/programs/accesses.ts';
 import {
-  type Access,
-  type BugIdentity,
-  type Cause,
-  type Change,
-  causeOfKind,
   changedBy,
-  deadlockCode,
-  guessRoute,
   intersect,
   kindOfData,
   type ReadWriteSet,
-  type Route,
   readBy,
-  routeText,
-} from '../../../plugin-api/engine.ts';
+} from '../../../sim/engine/world/programs/read-write-sets.ts';
+import type { Change } from '../../../sim/engine/world/programs/store.ts';
+import { causeOfKind, type Route, routeText } from '../../../sim/http/evidence.ts';
+import { guessRoute } from '../../../sim/programs/requests.ts';
 import type { Conflict } from '../../evidence.ts';
 import type { Call, Observed } from '../observation.ts';
 import { callsOf, routeOf, routeTextOf, sortedRoutes } from '../observation.ts';

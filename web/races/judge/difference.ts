@@ -1,6 +1,7 @@
 /** The ways in which an observation can differ from a serial run, and the evidence by which each is weighed. */
 
-import { type Change, intersect, kindOfData, queriedIn } from '../../../plugin-api/engine.ts';
+import { intersect, kindOfData, queriedIn } from '../../../sim/engine/world/programs/read-write-sets.ts';
+import type { Change } from '../../../sim/engine/world/programs/store.ts';
 import type { Call, Observed } from '../observation.ts';
 import { callsOf } from '../observation.ts';
 import type { ExemptionName, Omission } from '../results.ts';

@@ -7,15 +7,13 @@
  * exempts and one that must still be reported. The examples for end states are in `recovery/states.test.ts`.
  */
 
+import { answerOf, isServerFailure, isThrottled } from '../../../sim/check/answers.ts';
 import {
-  answerOf,
   changedBy,
   intersect,
-  isServerFailure,
-  isThrottled,
   readBy,
   writtenBy,
-} from '../../../plugin-api/engine.ts';
+} from '../../../sim/engine/world/programs/read-write-sets.ts';
 import { isQuorumRead } from '../moves.ts';
 import type { Call } from '../observation.ts';
 import { behaviourOf, callsOf, hasFault, hasSucceeded } from '../observation.ts';

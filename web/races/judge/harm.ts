@@ -1,6 +1,7 @@
 /** Ranks violations, so that a report leads with the one that does the most harm. */
 
-import { bySeverity, type Violation } from '../../../plugin-api/engine.ts';
+import { bySeverity } from '../../../sim/check/cause.ts';
+import type { Violation } from '../../../sim/check/verdict.ts';
 import { endVerdicts } from '../../end-states.ts';
 import { serialEvidenceOf, webEvidenceOf } from '../../violations.ts';
 

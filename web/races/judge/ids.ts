@@ -3,7 +3,7 @@
  * or skip some. So an id may have any value, but things that have different ids one at a time must still have different ones.
  */
 
-import { addTo, distinctBy } from '../../../plugin-api/engine.ts';
+import { addTo, distinctBy } from '../../../sim/check/collections.ts';
 import type { Observed } from '../observation.ts';
 import { callsOf } from '../observation.ts';
 import { type FieldPath, leavesOf, type Mismatch, mapLeaves, scalarsIn, Varying } from './noise.ts';

@@ -1,4 +1,6 @@
-import { type Change, isSql, propertiesOf } from '../../../plugin-api/engine.ts';
+import { propertiesOf } from '../../../sim/check/plain.ts';
+import { isSql } from '../../../sim/engine/world/programs/read-write-sets.ts';
+import type { Change } from '../../../sim/engine/world/programs/store.ts';
 import { qualifiedPlaceOf } from './result.ts';
 
 /** Joining takes quadratic time, so a table with more changed rows is left as it is. */

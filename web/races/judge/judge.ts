@@ -3,13 +3,10 @@
  * Linearizability Checker*, PLDI 2010, §2), and says how much each difference matters. It performs no runs.
  */
 
-import {
-  answerOf,
-  bySeverity,
-  type Change,
-  propertiesOf,
-  type Severity,
-} from '../../../plugin-api/engine.ts';
+import { answerOf } from '../../../sim/check/answers.ts';
+import { bySeverity, type Severity } from '../../../sim/check/cause.ts';
+import { propertiesOf } from '../../../sim/check/plain.ts';
+import type { Change } from '../../../sim/engine/world/programs/store.ts';
 import type { Observed } from '../observation.ts';
 import { statusOf } from '../observation.ts';
 import type { Omission } from '../results.ts';

@@ -1,12 +1,12 @@
 /** A request may query some data, answer, and only then write it back. Such requests also race when they are sent one at a time. */
 
+import { distinctBy } from '../../../sim/check/collections.ts';
+import type { Access } from '../../../sim/engine/world/programs/accesses.ts';
 import {
-  type Access,
-  distinctBy,
   intersect,
   publishes,
   type ReadWriteSet,
-} from '../../../plugin-api/engine.ts';
+} from '../../../sim/engine/world/programs/read-write-sets.ts';
 import { quietUs } from '../lab/bench.ts';
 import type { Call, Observed } from '../observation.ts';
 import { callsOf } from '../observation.ts';

@@ -1,6 +1,12 @@
 /** Finds the data that a request leaves behind when it fails on its own, without a fault or a concurrent request. */
 
-import { type Change, changedBy, epochUs, intersect, type ReadWriteSet } from '../../../plugin-api/engine.ts';
+import { epochUs } from '../../../sim/engine/world/machines/clock.ts';
+import {
+  changedBy,
+  intersect,
+  type ReadWriteSet,
+} from '../../../sim/engine/world/programs/read-write-sets.ts';
+import type { Change } from '../../../sim/engine/world/programs/store.ts';
 import type { Observed } from '../observation.ts';
 import { statusOf } from '../observation.ts';
 import { expiresSoon } from './bookkeeping.ts';

@@ -1,6 +1,9 @@
 /** Weighs the differences in the data that a library, such as a queue, keeps for itself. */
 
-import { bySeverity, type Change, changedBy, isClient } from '../../../plugin-api/engine.ts';
+import { bySeverity } from '../../../sim/check/cause.ts';
+import { isClient } from '../../../sim/engine/scenario/hosts.ts';
+import { changedBy } from '../../../sim/engine/world/programs/read-write-sets.ts';
+import type { Change } from '../../../sim/engine/world/programs/store.ts';
 import { type Experiment, isFaulty } from '../experiment.ts';
 import { type Lab, unlessAbandoned } from '../lab/lab.ts';
 import type { Observed } from '../observation.ts';

@@ -3,7 +3,8 @@
  * common (Plotkin, *A Note on Inductive Generalization*, 1970): JSON data in which some parts are `Varying`. Lists have no order.
  */
 
-import { addTo, isMap, propertiesOf } from '../../../plugin-api/engine.ts';
+import { addTo } from '../../../sim/check/collections.ts';
+import { isMap, propertiesOf } from '../../../sim/check/plain.ts';
 
 /** The fields that lead to a part of some data. `*` is any element of a list, or any field with a varying name. */
 export type FieldPath = readonly string[];

@@ -3,7 +3,8 @@
  * while there is only one item. The rule `second-success` in `exemptions.ts` takes its confirming run from here.
  */
 
-import { changedBy, intersect, kindOfData, same } from '../../../plugin-api/engine.ts';
+import { same } from '../../../sim/check/plain.ts';
+import { changedBy, intersect, kindOfData } from '../../../sim/engine/world/programs/read-write-sets.ts';
 import { type ClientMove, sequenceOf, unscheduled } from '../experiment.ts';
 import { unlessAbandoned } from '../lab/lab.ts';
 import { duplicateOf, Moves } from '../moves.ts';

@@ -1,6 +1,7 @@
 /** Supplies the serial runs with which an experiment is compared: cheap shared runs for the search, and fresh starts to confirm a bug. */
 
-import { distinctBy, getOrCreate, readBy, writtenBy } from '../../../plugin-api/engine.ts';
+import { distinctBy, getOrCreate } from '../../../sim/check/collections.ts';
+import { readBy, writtenBy } from '../../../sim/engine/world/programs/read-write-sets.ts';
 import type { Experiment, Round } from '../experiment.ts';
 import { sequenceOf, unscheduled } from '../experiment.ts';
 import type { InTurn } from '../lab/bench.ts';

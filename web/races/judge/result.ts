@@ -1,16 +1,11 @@
 /** The part of an observation that is compared, as JSON data. */
 
-import {
-  type Access,
-  type Change,
-  type Consistency,
-  isSql,
-  kindOfData,
-  propertiesOf,
-  schemaIn,
-  unlessFailed,
-  withoutSelected,
-} from '../../../plugin-api/engine.ts';
+import { propertiesOf, unlessFailed } from '../../../sim/check/plain.ts';
+import { withoutSelected } from '../../../sim/engine/scenario/json-path.ts';
+import type { Access } from '../../../sim/engine/world/programs/accesses.ts';
+import { isSql, kindOfData, schemaIn } from '../../../sim/engine/world/programs/read-write-sets.ts';
+import type { Change } from '../../../sim/engine/world/programs/store.ts';
+import type { Consistency } from '../../../sim/http/serial-support.ts';
 import type { Call, Observed } from '../observation.ts';
 import { callsOf } from '../observation.ts';
 import { isFields, leavesOf, mapLeaves } from './noise.ts';

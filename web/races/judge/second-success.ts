@@ -1,6 +1,8 @@
 /** Tells a second success that does no harm, such as that of a deletion, from one that hands something out twice. */
 
-import { answerOf, type Change, changedBy } from '../../../plugin-api/engine.ts';
+import { answerOf } from '../../../sim/check/answers.ts';
+import { changedBy } from '../../../sim/engine/world/programs/read-write-sets.ts';
+import type { Change } from '../../../sim/engine/world/programs/store.ts';
 import { callsOf, hasSucceeded } from '../observation.ts';
 import { without } from '../recovery/effects.ts';
 import type { ComparisonEvidence } from './difference.ts';

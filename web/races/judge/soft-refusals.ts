@@ -4,7 +4,8 @@
  * explains everything else, which shows that it had no effect.
  */
 
-import { changedBy, distinctBy, kindOfData } from '../../../plugin-api/engine.ts';
+import { distinctBy } from '../../../sim/check/collections.ts';
+import { changedBy, kindOfData } from '../../../sim/engine/world/programs/read-write-sets.ts';
 import type { Call, Observed } from '../observation.ts';
 import { callsOf, comparedAccessesOf, hasSucceeded, statusOf } from '../observation.ts';
 import { leavesOf } from './noise.ts';

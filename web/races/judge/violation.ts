@@ -1,13 +1,8 @@
 /** Builds the violation for a run that matches no serial order of its requests, and describes it in terms of the scenario's requests. */
 
-import {
-  type Cause,
-  isSql,
-  readBy,
-  shownByOperations,
-  type Violation,
-  writtenBy,
-} from '../../../plugin-api/engine.ts';
+import type { Cause } from '../../../sim/check/cause.ts';
+import { shownByOperations, type Violation } from '../../../sim/check/verdict.ts';
+import { isSql, readBy, writtenBy } from '../../../sim/engine/world/programs/read-write-sets.ts';
 import type { AdditionCounts, ChangedData, SerialEvidence, SerialRow } from '../../evidence.ts';
 import { serialEquivalenceCheck } from '../../evidence.ts';
 import { hangsUp } from '../experiment.ts';

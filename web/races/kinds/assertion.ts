@@ -1,6 +1,7 @@
 /** Experiments for tests that call `collide` with their own assertion, which replaces the usual comparison with serial orders. */
 
-import { type Interruption, testCheck } from '../../../plugin-api/engine.ts';
+import type { Interruption } from '../../../sim/engine/scenario/interruption.ts';
+import { testCheck } from '../../../sim/engine/verdict/results.ts';
 import type { Experiment, Round } from '../experiment.ts';
 import { roundUs } from '../experiment.ts';
 import { sizeMax } from '../judge/copies.ts';

@@ -12,7 +12,9 @@
  * To save time, the lab usually *restores* the databases between experiments, and leaves the programs running with what they remember.
  */
 
-import { type Change, distinctBy, entriesOf } from '../../../plugin-api/engine.ts';
+import { distinctBy } from '../../../sim/check/collections.ts';
+import { entriesOf } from '../../../sim/engine/scenario/machines/spec.ts';
+import type { Change } from '../../../sim/engine/world/programs/store.ts';
 import { serialEquivalenceCheck } from '../../evidence.ts';
 import {
   type ClientMove,

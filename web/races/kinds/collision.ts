@@ -1,6 +1,7 @@
 /** A *collision* lets requests overlap in a chosen way. What they answer and leave must be that of some serial order. */
 
-import { changedBy, distinctBy, type ReadWriteSet } from '../../../plugin-api/engine.ts';
+import { distinctBy } from '../../../sim/check/collections.ts';
+import { changedBy, type ReadWriteSet } from '../../../sim/engine/world/programs/read-write-sets.ts';
 import type { Experiment, Round } from '../experiment.ts';
 import { isFaulty } from '../experiment.ts';
 import type { Order } from '../judge/serial-runs.ts';

@@ -6,7 +6,7 @@
  * This file runs and judges such an experiment. It proposes none: other searches find them, with the help of `refusals.ts`.
  */
 
-import { whole } from '../../../plugin-api/engine.ts';
+import { whole } from '../../../sim/engine/scenario/notation/values.ts';
 import { longWaitUs } from '../experiment.ts';
 import { sizeMax } from '../judge/copies.ts';
 import { serialRunsOf } from '../judge/serial-runs.ts';

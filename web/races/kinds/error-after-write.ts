@@ -1,13 +1,10 @@
 /** An *error after a write*: alone and without a fault, a request commits some data, and then answers 500. */
 
-import {
-  type Change,
-  distinctBy,
-  intersect,
-  propertiesOf,
-  shownByOperations,
-  type Violation,
-} from '../../../plugin-api/engine.ts';
+import { distinctBy } from '../../../sim/check/collections.ts';
+import { propertiesOf } from '../../../sim/check/plain.ts';
+import { shownByOperations, type Violation } from '../../../sim/check/verdict.ts';
+import { intersect } from '../../../sim/engine/world/programs/read-write-sets.ts';
+import type { Change } from '../../../sim/engine/world/programs/store.ts';
 import { serialEquivalenceCheck } from '../../evidence.ts';
 import type { Experiment } from '../experiment.ts';
 import { marked } from '../judge/diagnosis.ts';

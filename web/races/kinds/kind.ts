@@ -1,7 +1,8 @@
 /** What a kind of experiment must provide. Each kind has a file in this folder, and an entry in `index.ts`. */
 
 import type { z } from 'zod';
-import type { Cause, Violation } from '../../../plugin-api/engine.ts';
+import type { Cause } from '../../../sim/check/cause.ts';
+import type { Violation } from '../../../sim/check/verdict.ts';
 import type { EndStateTable } from '../../end-states.ts';
 import type { Experiment, Round } from '../experiment.ts';
 import { sequenceOf, unscheduled } from '../experiment.ts';

@@ -4,15 +4,15 @@
  * The programs are restarted before the probes, in serial runs too, so that only what they have stored can make a difference.
  */
 
+import { answerOf } from '../../../sim/check/answers.ts';
+import { distinctBy } from '../../../sim/check/collections.ts';
+import { same } from '../../../sim/check/plain.ts';
 import {
-  answerOf,
-  causeOfKind,
-  distinctBy,
   mayMeet,
-  same,
   temporaryFilesIn,
   writtenFilesIn,
-} from '../../../plugin-api/engine.ts';
+} from '../../../sim/engine/world/programs/read-write-sets.ts';
+import { causeOfKind } from '../../../sim/http/evidence.ts';
 import { type ClientMove, type Experiment, healingUsMax, type Round } from '../experiment.ts';
 import { diagnose } from '../judge/diagnosis.ts';
 import type { Order } from '../judge/serial-runs.ts';

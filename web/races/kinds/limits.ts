@@ -3,7 +3,8 @@
  * an experiment kind itself: it finds the state just before the limit, and schedules collisions and bursts from that state.
  */
 
-import { answerOf, distinctBy } from '../../../plugin-api/engine.ts';
+import { answerOf } from '../../../sim/check/answers.ts';
+import { distinctBy } from '../../../sim/check/collections.ts';
 import type { ClientMove } from '../experiment.ts';
 import { rateWindowUs, roundUs, sequenceOf } from '../experiment.ts';
 import { quietUs } from '../lab/bench.ts';

@@ -3,7 +3,9 @@
  * one at each step of the recovery, and finally tries faults with two requests.
  */
 
-import { type Cause, distinctBy, routeText } from '../../../plugin-api/engine.ts';
+import type { Cause } from '../../../sim/check/cause.ts';
+import { distinctBy } from '../../../sim/check/collections.ts';
+import { routeText } from '../../../sim/http/evidence.ts';
 import type { EndState, EndStateTable, StepFault } from '../../end-states.ts';
 import { endVerdicts, passes, stepFaultsText } from '../../end-states.ts';
 import type { ClientMove } from '../experiment.ts';

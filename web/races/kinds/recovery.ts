@@ -4,15 +4,10 @@
  */
 
 import { z } from 'zod';
-import {
-  distinctBy,
-  type Interruption,
-  map,
-  nameOf,
-  replicatedMachinesOf,
-  text,
-  whole,
-} from '../../../plugin-api/engine.ts';
+import { distinctBy } from '../../../sim/check/collections.ts';
+import type { Interruption } from '../../../sim/engine/scenario/interruption.ts';
+import { map, nameOf, text, whole } from '../../../sim/engine/scenario/notation/values.ts';
+import { replicatedMachinesOf } from '../../../sim/engine/scenario/replicas/replicas.ts';
 import type { StepFault } from '../../end-states.ts';
 import { endVerdicts, passes, stepFaultKinds, stepFaultMoments } from '../../end-states.ts';
 import { serialEquivalenceCheck } from '../../evidence.ts';

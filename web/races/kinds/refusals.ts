@@ -3,7 +3,8 @@
  * time leave it open, then a slot, a lock or a count has leaked. The searches of other kinds look for that with these functions.
  */
 
-import { type Cause, causeOfKind, type Route, routeText } from '../../../plugin-api/engine.ts';
+import type { Cause } from '../../../sim/check/cause.ts';
+import { causeOfKind, type Route, routeText } from '../../../sim/http/evidence.ts';
 import {
   type ClientMove,
   type Experiment,

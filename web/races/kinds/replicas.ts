@@ -1,16 +1,11 @@
 /** Reads from every replica of a program after a write. `judge/agreement.ts` has the rules by which their answers are compared. */
 
-import {
-  type Cause,
-  causeOfKind,
-  changedBy,
-  distinctBy,
-  intersect,
-  readBy,
-  roughly,
-  shownByOperations,
-  type Violation,
-} from '../../../plugin-api/engine.ts';
+import type { Cause } from '../../../sim/check/cause.ts';
+import { distinctBy } from '../../../sim/check/collections.ts';
+import { roughly } from '../../../sim/check/plain.ts';
+import { shownByOperations, type Violation } from '../../../sim/check/verdict.ts';
+import { changedBy, intersect, readBy } from '../../../sim/engine/world/programs/read-write-sets.ts';
+import { causeOfKind } from '../../../sim/http/evidence.ts';
 import { serialEquivalenceCheck } from '../../evidence.ts';
 import { type ClientMove, type Experiment, replicaOf } from '../experiment.ts';
 import { type Disagreement, judgeAgreement, withStaleLast } from '../judge/agreement.ts';

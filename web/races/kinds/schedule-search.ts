@@ -3,7 +3,8 @@
  * starting state is restored between them.
  */
 
-import { changedBy, distinctBy } from '../../../plugin-api/engine.ts';
+import { distinctBy } from '../../../sim/check/collections.ts';
+import { changedBy } from '../../../sim/engine/world/programs/read-write-sets.ts';
 import type { Experiment, Round } from '../experiment.ts';
 import { isFaulty, kindOfSchedule } from '../experiment.ts';
 import type { Comparison } from '../judge/comparison.ts';

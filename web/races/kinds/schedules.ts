@@ -4,24 +4,22 @@
  * Systematic Testing of Multithreaded Programs*, PLDI 2007, §4), or that two requests take turns.
  */
 
+import { distinctBy } from '../../../sim/check/collections.ts';
+import { isCrashPoint, isOn } from '../../../sim/engine/run/drivers/interruptions.ts';
+import { callFaults, type Interruption } from '../../../sim/engine/scenario/interruption.ts';
+import type { Scenario } from '../../../sim/engine/scenario/scenario.ts';
+import { allowsFault } from '../../../sim/engine/world/faults/permissions.ts';
+import type { Access } from '../../../sim/engine/world/programs/accesses.ts';
 import {
-  type Access,
-  allowsFault,
-  callFaults,
   changedBy,
-  distinctBy,
-  type Interruption,
   intersect,
-  isCrashPoint,
-  isOn,
   isSql,
   kindOfData,
   publishes,
   type ReadWriteSet,
   readBy,
-  type Scenario,
   writtenBy,
-} from '../../../plugin-api/engine.ts';
+} from '../../../sim/engine/world/programs/read-write-sets.ts';
 import { type ClientMove, type Round, roundUs, unscheduled } from '../experiment.ts';
 import type { Lab } from '../lab/lab.ts';
 import { duplicateOf, withValues } from '../moves.ts';

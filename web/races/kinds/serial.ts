@@ -1,6 +1,8 @@
 /** The check shared by several kinds of experiment: the result must match some serial order of the same requests. */
 
-import { distinctBy, kindOfData, propertiesOf } from '../../../plugin-api/engine.ts';
+import { distinctBy } from '../../../sim/check/collections.ts';
+import { propertiesOf } from '../../../sim/check/plain.ts';
+import { kindOfData } from '../../../sim/engine/world/programs/read-write-sets.ts';
 import type { SerialEvidence } from '../../evidence.ts';
 import type { Experiment } from '../experiment.ts';
 import { sequenceOf } from '../experiment.ts';

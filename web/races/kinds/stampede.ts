@@ -3,17 +3,13 @@
  * Facebook*, NSDI 2013, §3.2.1, where it is called a thundering herd). The evidence for a cache is that reads one at a time share a load.
  */
 
-import {
-  type Access,
-  type Cause,
-  causeOfKind,
-  distinctBy,
-  isSql,
-  kindOfData,
-  roughly,
-  shownByOperations,
-  type Violation,
-} from '../../../plugin-api/engine.ts';
+import type { Cause } from '../../../sim/check/cause.ts';
+import { distinctBy } from '../../../sim/check/collections.ts';
+import { roughly } from '../../../sim/check/plain.ts';
+import { shownByOperations, type Violation } from '../../../sim/check/verdict.ts';
+import type { Access } from '../../../sim/engine/world/programs/accesses.ts';
+import { isSql, kindOfData } from '../../../sim/engine/world/programs/read-write-sets.ts';
+import { causeOfKind } from '../../../sim/http/evidence.ts';
 import { serialEquivalenceCheck } from '../../evidence.ts';
 import type { ClientMove, Experiment, Round } from '../experiment.ts';
 import { isDisturbed, rateWindowUs, sequenceOf, unscheduled } from '../experiment.ts';

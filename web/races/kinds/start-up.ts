@@ -2,7 +2,9 @@
  * In a *start-up* experiment, two replicas of a program start together. They must leave the same data as when one starts after the other.
  */
 
-import { entriesOf, isOn, type Violation } from '../../../plugin-api/engine.ts';
+import type { Violation } from '../../../sim/check/verdict.ts';
+import { isOn } from '../../../sim/engine/run/drivers/interruptions.ts';
+import { entriesOf } from '../../../sim/engine/scenario/machines/spec.ts';
 import type { ClientMove, Experiment, Round } from '../experiment.ts';
 import { roundUs, sequenceOf, unscheduled } from '../experiment.ts';
 import type { Fit } from '../judge/judge.ts';

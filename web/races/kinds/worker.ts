@@ -4,18 +4,17 @@
  */
 
 import { z } from 'zod';
+import { distinctBy } from '../../../sim/check/collections.ts';
+import type { Violation } from '../../../sim/check/verdict.ts';
+import { text, whole } from '../../../sim/engine/scenario/notation/values.ts';
 import {
   changedBy,
-  distinctBy,
   intersect,
   kindOfData,
   type ReadWriteSet,
   readBy,
-  text,
-  type Violation,
-  whole,
   writtenBy,
-} from '../../../plugin-api/engine.ts';
+} from '../../../sim/engine/world/programs/read-write-sets.ts';
 import type { ClientMove, Experiment } from '../experiment.ts';
 import { unscheduled } from '../experiment.ts';
 import { Comparison } from '../judge/comparison.ts';

@@ -1,6 +1,7 @@
 /** Decides when the work that follows a request is over, for the race finder and for `skerry init`. */
 
-import { publishes, type Run } from '../../../plugin-api/engine.ts';
+import type { Run } from '../../../sim/engine/run/build.ts';
+import { publishes } from '../../../sim/engine/world/programs/read-write-sets.ts';
 import { busyUsMax, quietUs, timeoutUs } from './bench.ts';
 
 export class ActivityWatcher {

@@ -3,18 +3,16 @@
  * is as deterministic as the simulation itself.
  */
 
-import {
-  answerOf,
-  type Change,
-  type Driver,
-  distinctBy,
-  type Interruptions,
-  type Machine,
-  type Outcome,
-  type Run,
-  type SerialSupport,
-  type WorkloadContext,
-} from '../../../plugin-api/engine.ts';
+import { answerOf } from '../../../sim/check/answers.ts';
+import { distinctBy } from '../../../sim/check/collections.ts';
+import type { Run } from '../../../sim/engine/run/build.ts';
+import type { Driver } from '../../../sim/engine/run/driver.ts';
+import type { Interruptions } from '../../../sim/engine/run/drivers/interruptions.ts';
+import type { Outcome } from '../../../sim/engine/run/outcome.ts';
+import type { WorkloadContext } from '../../../sim/engine/scenario/catalogue/workload.ts';
+import type { Machine } from '../../../sim/engine/world/machines/machine.ts';
+import type { Change } from '../../../sim/engine/world/programs/store.ts';
+import type { SerialSupport } from '../../../sim/http/serial-support.ts';
 import type { ClientMove, Experiment, Round } from '../experiment.ts';
 import { healingUsMax, longWaitUs, replicaOf, roundUs, unscheduled } from '../experiment.ts';
 import type { Declarations } from '../judge/result.ts';

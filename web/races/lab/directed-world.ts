@@ -3,26 +3,22 @@
  * and `skerry init` tries its guesses in one.
  */
 
-import {
-  type Access,
-  amended,
-  type Catalogue,
-  type Change,
-  Clients,
-  changedBy,
-  type Driver,
-  type Machine,
-  type Outcome,
-  type Pump,
-  plainSeed,
-  propertiesOf,
-  type Run,
-  type RunControls,
-  type RunHooks,
-  runOnce,
-  trackChanges,
-  undecidedEntry,
-} from '../../../plugin-api/engine.ts';
+import { propertiesOf } from '../../../sim/check/plain.ts';
+import type { Pump } from '../../../sim/engine/kernel/loop.ts';
+import type { Run } from '../../../sim/engine/run/build.ts';
+import type { Driver } from '../../../sim/engine/run/driver.ts';
+import { Clients } from '../../../sim/engine/run/drivers/clients.ts';
+import type { RunControls, RunHooks } from '../../../sim/engine/run/options.ts';
+import type { Outcome } from '../../../sim/engine/run/outcome.ts';
+import { runOnce } from '../../../sim/engine/run/run.ts';
+import { plainSeed } from '../../../sim/engine/run/strategy.ts';
+import type { Catalogue } from '../../../sim/engine/scenario/catalogue/catalogue.ts';
+import { amended, undecidedEntry } from '../../../sim/engine/verdict/results.ts';
+import type { Machine } from '../../../sim/engine/world/machines/machine.ts';
+import type { Access } from '../../../sim/engine/world/programs/accesses.ts';
+import { trackChanges } from '../../../sim/engine/world/programs/changes.ts';
+import { changedBy } from '../../../sim/engine/world/programs/read-write-sets.ts';
+import type { Change } from '../../../sim/engine/world/programs/store.ts';
 import { ActivityWatcher } from './activity.ts';
 import { type BenchedSystem, type LaunchWorld, quietUs, timeoutUs, WorldEnded } from './bench.ts';
 

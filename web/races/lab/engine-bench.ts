@@ -1,27 +1,21 @@
 /** The bench whose world the engine simulates, with real programs and real stores. */
 
-import {
-  type Change,
-  type Clients,
-  commandOf,
-  entriesOf,
-  type Gate,
-  type Host,
-  type HostId,
-  type Interruptions,
-  type Machine,
-  type Operation,
-  type Outcome,
-  type Perform,
-  propertiesOf,
-  type ReadWriteSet,
-  type Run,
-  runsProcesses,
-  type Scenario,
-  startClient,
-  unrecordedProgram,
-  type WorkloadContext,
-} from '../../../plugin-api/engine.ts';
+import type { Host, HostId } from '../../../protocols/host.ts';
+import type { Operation } from '../../../sim/check/history.ts';
+import { propertiesOf } from '../../../sim/check/plain.ts';
+import type { Run } from '../../../sim/engine/run/build.ts';
+import type { Clients } from '../../../sim/engine/run/drivers/clients.ts';
+import { startClient, unrecordedProgram } from '../../../sim/engine/run/drivers/generators.ts';
+import type { Interruptions } from '../../../sim/engine/run/drivers/interruptions.ts';
+import type { Outcome } from '../../../sim/engine/run/outcome.ts';
+import { commandOf } from '../../../sim/engine/scenario/catalogue/session.ts';
+import type { Perform, WorkloadContext } from '../../../sim/engine/scenario/catalogue/workload.ts';
+import type { Gate } from '../../../sim/engine/scenario/interruption.ts';
+import { entriesOf, runsProcesses } from '../../../sim/engine/scenario/machines/spec.ts';
+import type { Scenario } from '../../../sim/engine/scenario/scenario.ts';
+import type { Machine } from '../../../sim/engine/world/machines/machine.ts';
+import type { ReadWriteSet } from '../../../sim/engine/world/programs/read-write-sets.ts';
+import type { Change } from '../../../sim/engine/world/programs/store.ts';
 import { type ClientMove, hangsUp } from '../experiment.ts';
 import { isIgnored } from '../judge/result.ts';
 import type { Call } from '../observation.ts';

@@ -3,7 +3,9 @@
  * fresh start. Callers never choose between these. They only say what an experiment needs, and what they have learnt about a request.
  */
 
-import { causeOf, entriesOf, type Outcome } from '../../../plugin-api/engine.ts';
+import { causeOf } from '../../../sim/engine/run/judging/causes.ts';
+import type { Outcome } from '../../../sim/engine/run/outcome.ts';
+import { entriesOf } from '../../../sim/engine/scenario/machines/spec.ts';
 import type { ClientMove, Experiment, Round } from '../experiment.ts';
 import { replicaOf, sequenceOf, unscheduled } from '../experiment.ts';
 import { burstOf } from '../judge/copies.ts';

@@ -1,13 +1,10 @@
 /** Waits for the jobs that a round has queued. Two requests queue more of them than one, so no fixed time is enough. */
 
-import {
-  type Access,
-  type Change,
-  changedBy,
-  distinctBy,
-  kindOfData,
-  type Run,
-} from '../../../plugin-api/engine.ts';
+import { distinctBy } from '../../../sim/check/collections.ts';
+import type { Run } from '../../../sim/engine/run/build.ts';
+import type { Access } from '../../../sim/engine/world/programs/accesses.ts';
+import { changedBy, kindOfData } from '../../../sim/engine/world/programs/read-write-sets.ts';
+import type { Change } from '../../../sim/engine/world/programs/store.ts';
 import { isAccessIgnored, isChangeIgnored, sidesOf } from '../judge/result.ts';
 import { isTime } from '../judge/times.ts';
 

@@ -1,12 +1,9 @@
 /** Watches how a system copes with many requests at once: whether they get stuck, and whether its pools have run out. */
 
-import {
-  poolDeadlockIn,
-  propertiesOf,
-  type Run,
-  type Violation,
-  waitInMemory,
-} from '../../../plugin-api/engine.ts';
+import { propertiesOf } from '../../../sim/check/plain.ts';
+import type { Violation } from '../../../sim/check/verdict.ts';
+import type { Run } from '../../../sim/engine/run/build.ts';
+import { poolDeadlockIn, waitInMemory } from '../../../sim/http/judging/hangs.ts';
 import { roundUs } from '../experiment.ts';
 import type { Call } from '../observation.ts';
 import { hasSucceeded, isUnserved } from '../observation.ts';

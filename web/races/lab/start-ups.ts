@@ -1,6 +1,9 @@
 /** The start of a replica as an operation: what it does until it has listened for a while, and has stopped writing. */
 
-import { distinctBy, type Machine, type Operation, type Run } from '../../../plugin-api/engine.ts';
+import { distinctBy } from '../../../sim/check/collections.ts';
+import type { Operation } from '../../../sim/check/history.ts';
+import type { Run } from '../../../sim/engine/run/build.ts';
+import type { Machine } from '../../../sim/engine/world/machines/machine.ts';
 import type { ClientMove } from '../experiment.ts';
 import type { Call } from '../observation.ts';
 import { type Bench, programsIn } from './bench.ts';

@@ -1,6 +1,6 @@
 /** Names the steps between which experiments cannot inject faults, so that a sweep which passes does not seem to cover them. */
 
-import type { Run } from '../../../plugin-api/engine.ts';
+import type { Run } from '../../../sim/engine/run/build.ts';
 
 export function noteUnseenSteps({ world, scenario }: Run): void {
   const { missingFeatures, accesses, unseenSteps } = world.programs;

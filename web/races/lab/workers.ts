@@ -1,13 +1,13 @@
 /** Keeps a worker from taking a job, or pauses it partway through one, so that a request can be raced against each step of the job. */
 
+import type { Machine } from '../../../sim/engine/world/machines/machine.ts';
+import type { Access } from '../../../sim/engine/world/programs/accesses.ts';
 import {
-  type Access,
   intersect,
   kindOfData,
-  type Machine,
   type ReadWriteSet,
-  type World,
-} from '../../../plugin-api/engine.ts';
+} from '../../../sim/engine/world/programs/read-write-sets.ts';
+import type { World } from '../../../sim/engine/world/world.ts';
 
 /** The longest wait for a worker to look for jobs. */
 const pollUsMax = 16_000_000;

@@ -3,7 +3,10 @@
  * Gunawi et al., *FATE and DESTINI*, NSDI 2011, §5, and Meiklejohn et al., *Service-Level Fault Injection Testing*, SoCC 2021, §4).
  */
 
-import { distinctBy, type Interruption, isSql, type Machines, maxBy } from '../../../plugin-api/engine.ts';
+import { distinctBy, maxBy } from '../../../sim/check/collections.ts';
+import type { Interruption } from '../../../sim/engine/scenario/interruption.ts';
+import type { Machines } from '../../../sim/engine/scenario/machines/spec.ts';
+import { isSql } from '../../../sim/engine/world/programs/read-write-sets.ts';
 import type { StepFault } from '../../end-states.ts';
 import type { WorkStep } from './steps.ts';
 import { changedIn, isActivity, isInBackground, isVisible, nameKeyOf, stepNameOf } from './steps.ts';

@@ -3,7 +3,7 @@
  * repeated effect, as long as nobody outside gets to see it.
  */
 
-import { distinctBy } from '../../../plugin-api/engine.ts';
+import { distinctBy } from '../../../sim/check/collections.ts';
 import { ignoreEntriesFor } from '../judge/result.ts';
 import { isTime } from '../judge/times.ts';
 import type { Call } from '../observation.ts';

@@ -3,7 +3,8 @@
  * status file. A draft left behind by a fault shows how far the work got, but does not count as one of its results.
  */
 
-import { type Change, intersect, kindOfData } from '../../../plugin-api/engine.ts';
+import { intersect, kindOfData } from '../../../sim/engine/world/programs/read-write-sets.ts';
+import type { Change } from '../../../sim/engine/world/programs/store.ts';
 import { isPlainText } from '../judge/result.ts';
 import { generalPlace, withoutIds } from './steps.ts';
 

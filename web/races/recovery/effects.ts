@@ -1,6 +1,8 @@
 /** Takes the changes in stores apart into *effects*: one for each row, call, key, and element of a collection. */
 
-import { type Change, isSql, propertiesOf } from '../../../plugin-api/engine.ts';
+import { propertiesOf } from '../../../sim/check/plain.ts';
+import { isSql } from '../../../sim/engine/world/programs/read-write-sets.ts';
+import type { Change } from '../../../sim/engine/world/programs/store.ts';
 import type { ShownEffect } from '../../end-states.ts';
 import { isFields } from '../judge/noise.ts';
 import { answerIn, isPlainText, qualifiedPlaceOf, sidesOf } from '../judge/result.ts';

@@ -1,17 +1,12 @@
 /** Names an end state, and puts it into words. The name only says how it differs from the usual state, so that unrelated columns may change. */
 
-import {
-  type Cause,
-  distinctBy,
-  hashText,
-  maxBy,
-  type Route,
-  roughly,
-  routeText,
-  shownByOperations,
-  type Violation,
-} from '../../../plugin-api/engine.ts';
-import { briefList } from '../../../plugin-api/reports.ts';
+import { briefList } from '../../../reports/words/lists.ts';
+import type { Cause } from '../../../sim/check/cause.ts';
+import { distinctBy, maxBy } from '../../../sim/check/collections.ts';
+import { roughly } from '../../../sim/check/plain.ts';
+import { shownByOperations, type Violation } from '../../../sim/check/verdict.ts';
+import { hashText } from '../../../sim/engine/kernel/choices.ts';
+import { type Route, routeText } from '../../../sim/http/evidence.ts';
 import type { EndState, EndStateEvidence, EndVerdict, ShownEffect, StepFault } from '../../end-states.ts';
 import {
   bugKinds,

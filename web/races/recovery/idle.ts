@@ -1,6 +1,8 @@
 /** Observes a system that gets no requests, to learn its normal background activity, its queues, and which data belongs to libraries. */
 
-import { type CallingLine, type Change, distinctBy } from '../../../plugin-api/engine.ts';
+import { distinctBy } from '../../../sim/check/collections.ts';
+import type { CallingLine } from '../../../sim/engine/world/programs/accesses.ts';
+import type { Change } from '../../../sim/engine/world/programs/store.ts';
 import { type ClientMove, type Experiment, sequenceOf, unscheduled } from '../experiment.ts';
 import type { Lab } from '../lab/lab.ts';
 import { withValues } from '../moves.ts';

@@ -3,7 +3,10 @@
  * of end states happens here, and `omissions` lists what was left out.
  */
 
-import { type Change, distinctBy, intersect, isSql, propertiesOf } from '../../../plugin-api/engine.ts';
+import { distinctBy } from '../../../sim/check/collections.ts';
+import { propertiesOf } from '../../../sim/check/plain.ts';
+import { intersect, isSql } from '../../../sim/engine/world/programs/read-write-sets.ts';
+import type { Change } from '../../../sim/engine/world/programs/store.ts';
 import { hiddenValue, noSuccess, success } from '../../end-states.ts';
 import { expiresSoon } from '../judge/bookkeeping.ts';
 import type { OtherRequests } from '../judge/difference.ts';

@@ -4,7 +4,7 @@
  * inserts into.
  */
 
-import { propertiesOf } from '../../../plugin-api/engine.ts';
+import { propertiesOf } from '../../../sim/check/plain.ts';
 import { hiddenValue } from '../../end-states.ts';
 import { isTime } from '../judge/times.ts';
 import { effectKeyOf, type Field, type WorkEffect } from './effects.ts';

@@ -1,6 +1,6 @@
 /** Hides the values that say nothing about an end state: times, UUIDs, names of replicas, and whatever differs between two equal runs. */
 
-import { addTo } from '../../../plugin-api/engine.ts';
+import { addTo } from '../../../sim/check/collections.ts';
 import { hiddenValue } from '../../end-states.ts';
 import { isTime } from '../judge/times.ts';
 import type { Field, Scalar, WorkEffect } from './effects.ts';

@@ -3,7 +3,7 @@
  * The new rows in the first table that it adds to are the *owners* of all effects that contain their ids.
  */
 
-import { propertiesOf } from '../../../plugin-api/engine.ts';
+import { propertiesOf } from '../../../sim/check/plain.ts';
 import type { WorkEffect } from './effects.ts';
 import { effectKeyOf } from './effects.ts';
 

@@ -2,7 +2,14 @@
  * Recognises a quorum store by what its requests do: a write makes the same change on several machines, reads ask several of them, and
  * the store can do without one. Running the same program is not enough, since shards do that too, and so do the participants of a commit.
  */
-import { type Change, kindOfData, type ReadWriteSet, readBy, writtenBy } from '../../../plugin-api/engine.ts';
+
+import {
+  kindOfData,
+  type ReadWriteSet,
+  readBy,
+  writtenBy,
+} from '../../../sim/engine/world/programs/read-write-sets.ts';
+import type { Change } from '../../../sim/engine/world/programs/store.ts';
 
 /** With fewer replicas, a majority is all of them. */
 const replicasMin = 3;

@@ -3,7 +3,9 @@
  * work with faults, and judges the end state against the usual one.
  */
 
-import { answerOf, type Change, distinctBy, getOrCreate } from '../../../plugin-api/engine.ts';
+import { answerOf } from '../../../sim/check/answers.ts';
+import { distinctBy, getOrCreate } from '../../../sim/check/collections.ts';
+import type { Change } from '../../../sim/engine/world/programs/store.ts';
 import { noSuccess, passes } from '../../end-states.ts';
 import type { ClientMove } from '../experiment.ts';
 import { unscheduled } from '../experiment.ts';

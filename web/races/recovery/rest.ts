@@ -3,7 +3,7 @@
  * that it makes when idle. Rest cannot be detected sooner, because a pending lease may be just a timestamp in a database row.
  */
 
-import { addTo } from '../../../plugin-api/engine.ts';
+import { addTo } from '../../../sim/check/collections.ts';
 import type { WorkStep } from './steps.ts';
 import { isActivity } from './steps.ts';
 import type { RunningWork, WorkSoFar } from './work.ts';

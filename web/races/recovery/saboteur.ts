@@ -1,14 +1,10 @@
 /** Records the steps (statements, calls, connections) that a request triggers, and injects an experiment's faults at them, in order. */
 
-import {
-  type Access,
-  getOrCreate,
-  interruptionLabel,
-  type OpenedConnection,
-  type OutgoingAttempt,
-  type PendingResult,
-  type Run,
-} from '../../../plugin-api/engine.ts';
+import { getOrCreate } from '../../../sim/check/collections.ts';
+import type { Run } from '../../../sim/engine/run/build.ts';
+import { interruptionLabel } from '../../../sim/engine/run/drivers/interruptions.ts';
+import type { Access, PendingResult } from '../../../sim/engine/world/programs/accesses.ts';
+import type { OpenedConnection, OutgoingAttempt } from '../../../sim/engine/world/programs/attempts.ts';
 import type { StepFault } from '../../end-states.ts';
 import { stepFaultEvent } from '../../end-states.ts';
 import type { Bench } from '../lab/bench.ts';

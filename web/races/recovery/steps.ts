@@ -1,6 +1,8 @@
 /** The *steps* of some work are its statements, calls and attempts to connect. Their names are the same in every run. */
 
-import { type Access, changedBy, hashText, isSql, publishes } from '../../../plugin-api/engine.ts';
+import { hashText } from '../../../sim/engine/kernel/choices.ts';
+import type { Access } from '../../../sim/engine/world/programs/accesses.ts';
+import { changedBy, isSql, publishes } from '../../../sim/engine/world/programs/read-write-sets.ts';
 import type { StepFault } from '../../end-states.ts';
 import { hiddenValue } from '../../end-states.ts';
 

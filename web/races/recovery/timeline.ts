@@ -1,6 +1,6 @@
 /** Chooses the steps with which a report explains an end state, and marks those that are to blame. None of this affects a verdict. */
 
-import { intersect } from '../../../plugin-api/engine.ts';
+import { intersect } from '../../../sim/engine/world/programs/read-write-sets.ts';
 import { type EndStateEvidence, hiddenValue } from '../../end-states.ts';
 import { scalarsIn } from '../judge/noise.ts';
 import { parsed } from '../judge/result.ts';

@@ -3,7 +3,7 @@
  * has its own normal end state, and so gets its own table of end states.
  */
 
-import { isSql } from '../../../plugin-api/engine.ts';
+import { isSql } from '../../../sim/engine/world/programs/read-write-sets.ts';
 import type { ClientMove } from '../experiment.ts';
 import { scalarsIn } from '../judge/noise.ts';
 import type { MoveSequence, Moves } from '../moves.ts';

@@ -1,6 +1,6 @@
 /** Sends one or two requests, injects faults into the work that they cause, and follows that work for as long as the caller wants. */
 
-import { answerOf } from '../../../plugin-api/engine.ts';
+import { answerOf } from '../../../sim/check/answers.ts';
 import type { EndVerdict, StepFault } from '../../end-states.ts';
 import type { ClientMove, Experiment } from '../experiment.ts';
 import type { Bench, BenchedSystem, InTurn } from '../lab/bench.ts';

@@ -11,7 +11,7 @@ import {
   type ReadWriteSet,
   readBy,
   writtenBy,
-} from '../../../plugin-api/engine.ts';
+} from '../../../sim/engine/world/programs/read-write-sets.ts';
 import { mismatches } from '../judge/noise.ts';
 import { namedValuesIn, parsed } from '../judge/result.ts';
 import { isTime } from '../judge/times.ts';

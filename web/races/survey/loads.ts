@@ -1,14 +1,14 @@
 /** A *load* is how a read gets its data from elsewhere: a query or an outgoing call. A cache exists to save loads. */
 
+import { distinctBy } from '../../../sim/check/collections.ts';
+import type { Access } from '../../../sim/engine/world/programs/accesses.ts';
 import {
-  type Access,
-  distinctBy,
   intersect,
   isSql,
   kindOfData,
   readBy,
   writtenBy,
-} from '../../../plugin-api/engine.ts';
+} from '../../../sim/engine/world/programs/read-write-sets.ts';
 import type { Call } from '../observation.ts';
 import { without } from '../recovery/effects.ts';
 import { patternOf } from './routine.ts';

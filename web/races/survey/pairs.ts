@@ -2,7 +2,8 @@
  * Chooses which of the scenario's requests are sent concurrently, from which states, and with which clients and values. A *move* is one
  * client's request, a *walk* is a sequence of moves, and a *situation* is a state in which a request succeeds.
  */
-import { distinctBy, intersect, isSql, kindOfData, readBy } from '../../../plugin-api/engine.ts';
+import { distinctBy } from '../../../sim/check/collections.ts';
+import { intersect, isSql, kindOfData, readBy } from '../../../sim/engine/world/programs/read-write-sets.ts';
 import type { ClientMove } from '../experiment.ts';
 import {
   duplicateOf,

@@ -1,6 +1,10 @@
 /** How quickly workers take up what a request has left for them. */
 
-import { changedBy, intersect, type ReadWriteSet } from '../../../plugin-api/engine.ts';
+import {
+  changedBy,
+  intersect,
+  type ReadWriteSet,
+} from '../../../sim/engine/world/programs/read-write-sets.ts';
 import type { Call, Observed } from '../observation.ts';
 
 /** The longest interval between two polls of the given tables or keys while the system is idle. Infinite if they are never polled. */

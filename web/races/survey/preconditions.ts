@@ -1,6 +1,8 @@
 /** Suggests the states, values and clients with which a request may succeed, for the survey and for `skerry init`. */
 
-import { distinctBy, type ListedRequest, type ReadWriteSet, writtenBy } from '../../../plugin-api/engine.ts';
+import { distinctBy } from '../../../sim/check/collections.ts';
+import { type ReadWriteSet, writtenBy } from '../../../sim/engine/world/programs/read-write-sets.ts';
+import type { ListedRequest } from '../../../sim/http/serial-support.ts';
 import { labelOf, type MoveSequence, type Moves, sourceOf, valuesOf } from '../moves.ts';
 import type { Situation } from './profiles.ts';
 import { bearingOn, type RefusedRequest, remediesAmong } from './remedies.ts';

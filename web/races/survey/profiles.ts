@@ -1,19 +1,19 @@
 /** Learns what a request reads and writes, whether it has any effect, and what it takes to undo it. */
 
+import { isWorking } from '../../../sim/check/answers.ts';
+import { distinctBy } from '../../../sim/check/collections.ts';
+import { entriesOf } from '../../../sim/engine/scenario/machines/spec.ts';
 import {
   changedBy,
-  distinctBy,
-  entriesOf,
-  guessRoute,
   intersect,
   isSql,
-  isWorking,
   kindOfData,
   publishes,
   type ReadWriteSet,
   readBy,
   writtenBy,
-} from '../../../plugin-api/engine.ts';
+} from '../../../sim/engine/world/programs/read-write-sets.ts';
+import { guessRoute } from '../../../sim/programs/requests.ts';
 import type { ClientMove, Experiment } from '../experiment.ts';
 import { sequenceOf } from '../experiment.ts';
 import { leftoversOfError } from '../judge/leftovers.ts';

@@ -1,12 +1,12 @@
 /** Guesses from its statements how likely a request is to have a race that matters. That only decides what is tried first. */
 
+import type { Access } from '../../../sim/engine/world/programs/accesses.ts';
 import {
-  type Access,
   intersect,
   kindOfData,
   type ReadWriteSet,
   writtenBy,
-} from '../../../plugin-api/engine.ts';
+} from '../../../sim/engine/world/programs/read-write-sets.ts';
 
 /** The usual names of columns that hold a balance, a count or a state. */
 const stakes =

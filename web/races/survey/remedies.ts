@@ -2,7 +2,7 @@
  * Lists the remedies that may make a refused request succeed, the likeliest first. `preconditions.ts` turns them into request sequences.
  */
 
-import { intersect } from '../../../plugin-api/engine.ts';
+import { intersect } from '../../../sim/engine/world/programs/read-write-sets.ts';
 
 interface Remedy<Write> {
   /** The writes that come first, in this order. */

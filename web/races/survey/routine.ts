@@ -4,14 +4,10 @@
  * them behind.
  */
 
-import {
-  type Change,
-  changedBy,
-  distinctBy,
-  isSql,
-  propertiesOf,
-  readBy,
-} from '../../../plugin-api/engine.ts';
+import { distinctBy } from '../../../sim/check/collections.ts';
+import { propertiesOf } from '../../../sim/check/plain.ts';
+import { changedBy, isSql, readBy } from '../../../sim/engine/world/programs/read-write-sets.ts';
+import type { Change } from '../../../sim/engine/world/programs/store.ts';
 import { fieldsIn, leavesOf, valueAt } from '../judge/noise.ts';
 import { changedPart, parsed } from '../judge/result.ts';
 import { isTime } from '../judge/times.ts';

@@ -4,7 +4,9 @@
  * and that no write is seen to add a row of its own beside a sampled one.
  */
 
-import { type Access, addTo, changedBy, getOrCreate, isSql } from '../../../plugin-api/engine.ts';
+import { addTo, getOrCreate } from '../../../sim/check/collections.ts';
+import type { Access } from '../../../sim/engine/world/programs/accesses.ts';
+import { changedBy, isSql } from '../../../sim/engine/world/programs/read-write-sets.ts';
 import type { Call, Observed } from '../observation.ts';
 import { behaviourOf, hasSucceeded, statusOf } from '../observation.ts';
 

@@ -1,6 +1,8 @@
 /** The *shape* of an answer is its status, the names and types of its fields, and its flags. Other values are no part of it. */
 
-import { answerOf, distinctBy, type Operation } from '../../../plugin-api/engine.ts';
+import { answerOf } from '../../../sim/check/answers.ts';
+import { distinctBy } from '../../../sim/check/collections.ts';
+import type { Operation } from '../../../sim/check/history.ts';
 import { isFields } from '../judge/noise.ts';
 import { parsed } from '../judge/result.ts';
 import { callsOf, type Observed } from '../observation.ts';

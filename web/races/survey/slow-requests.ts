@@ -3,7 +3,8 @@
  * entries are not mistaken for the effects of a race.
  */
 
-import { distinctBy, isSql, maxBy } from '../../../plugin-api/engine.ts';
+import { distinctBy, maxBy } from '../../../sim/check/collections.ts';
+import { isSql } from '../../../sim/engine/world/programs/read-write-sets.ts';
 import type { ClientMove } from '../experiment.ts';
 import { unlessAbandoned } from '../lab/lab.ts';
 import { type Profiler, type Situation, stateOf } from './profiles.ts';

@@ -1,6 +1,12 @@
 /** Summarises what the survey, which tries each request by itself, has learnt about a system. Judging an experiment needs this context. */
 
-import { distinctBy, inheritedBy, kindOfData, queriedIn, writtenBy } from '../../../plugin-api/engine.ts';
+import { distinctBy } from '../../../sim/check/collections.ts';
+import {
+  inheritedBy,
+  kindOfData,
+  queriedIn,
+  writtenBy,
+} from '../../../sim/engine/world/programs/read-write-sets.ts';
 import type { OtherRequests } from '../judge/difference.ts';
 import { steadyScenario, type TestedSystem } from '../system.ts';
 import type { Profiler, Situation } from './profiles.ts';

@@ -4,14 +4,10 @@
  * attempt.
  */
 
-import {
-  distinctBy,
-  entriesOf,
-  intersect,
-  isSql,
-  type ListedRequest,
-  readBy,
-} from '../../../plugin-api/engine.ts';
+import { distinctBy } from '../../../sim/check/collections.ts';
+import { entriesOf } from '../../../sim/engine/scenario/machines/spec.ts';
+import { intersect, isSql, readBy } from '../../../sim/engine/world/programs/read-write-sets.ts';
+import type { ListedRequest } from '../../../sim/http/serial-support.ts';
 import type { ClientMove } from '../experiment.ts';
 import { burstOf } from '../judge/copies.ts';
 import type { InTurn } from '../lab/bench.ts';

@@ -1,4 +1,4 @@
-import { distinctBy } from '../../../plugin-api/engine.ts';
+import { distinctBy } from '../../../sim/check/collections.ts';
 import type { ClientMove } from '../experiment.ts';
 import { forever } from '../lab/retention.ts';
 import type { MoveSequence, Moves } from '../moves.ts';

@@ -3,7 +3,9 @@
  * workload functions, and the workloads of protocols.
  */
 
-import { distinctBy, type Operation, type Outcome } from '../../../plugin-api/engine.ts';
+import { distinctBy } from '../../../sim/check/collections.ts';
+import type { Operation } from '../../../sim/check/history.ts';
+import type { Outcome } from '../../../sim/engine/run/outcome.ts';
 import type { ClientMove } from '../experiment.ts';
 import { scalarsIn } from '../judge/noise.ts';
 import { WorldEnded } from '../lab/bench.ts';

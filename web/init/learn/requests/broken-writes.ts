@@ -1,6 +1,7 @@
 /** A request that commits data and then answers 500, or crashes after its success, has a bug. It stays in the scenario, where a run can report it. */
 
-import { type ApplicationRoute, titleOf } from '../../../../plugin-api/node.ts';
+import { titleOf } from '../../../../sim/http/requests/routes.ts';
+import type { ApplicationRoute } from '../../../../sim/http/routes/route.ts';
 import type { LearntRequest } from '../knowledge.ts';
 import { effectsOf, hasWorked, type Reaction } from './reaction.ts';
 

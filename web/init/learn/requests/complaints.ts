@@ -1,7 +1,8 @@
 /** Finds out from error messages which fields a service objects to. A wrong reading only costs another attempt. */
 
-import { parsed, propertiesOf } from '../../../../plugin-api/engine.ts';
-import { fieldName, fieldNames, guesses } from '../../../../plugin-api/node.ts';
+import { propertiesOf } from '../../../../sim/check/plain.ts';
+import { fieldName, fieldNames, guesses } from '../../../../sim/http/guesses.ts';
+import { parsed } from '../../../../sim/http/messages.ts';
 import { loggedMessage, plainText, type Reaction } from './reaction.ts';
 
 export interface FieldComplaint {

@@ -1,21 +1,12 @@
 /** The fields of a request that is being worked out, with the values that each has had. */
 
-import {
-  asText,
-  escapeTemplate,
-  type FullStep,
-  propertiesOf,
-  variablesIn,
-} from '../../../../plugin-api/engine.ts';
-import {
-  type ApplicationRoute,
-  flattened,
-  guesses,
-  parametersIn,
-  type Schema,
-  shapeOf,
-  someList,
-} from '../../../../plugin-api/node.ts';
+import { propertiesOf } from '../../../../sim/check/plain.ts';
+import { guesses, someList } from '../../../../sim/http/guesses.ts';
+import type { FullStep } from '../../../../sim/http/requests/notation.ts';
+import { flattened, type Schema } from '../../../../sim/http/routes/json-schema.ts';
+import { parametersIn, shapeOf } from '../../../../sim/http/routes/paths.ts';
+import type { ApplicationRoute } from '../../../../sim/http/routes/route.ts';
+import { asText, escapeTemplate, variablesIn } from '../../../../sim/http/template.ts';
 import type { LearntRequest, ReferringField, SentField } from '../knowledge.ts';
 import { isRemoval, nounOf, routeSubject, routeWords, stemOf, subjectOf, usualHeader } from './names.ts';
 import type { RequestPlace } from './reads.ts';

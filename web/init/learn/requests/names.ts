@@ -1,7 +1,8 @@
 /** What the names of routes, fields and headers suggest. They only decide what is tried; the service decides what works. */
 
-import { asText } from '../../../../plugin-api/engine.ts';
-import { type ApplicationRoute, guesses, wordsOf } from '../../../../plugin-api/node.ts';
+import { guesses, wordsOf } from '../../../../sim/http/guesses.ts';
+import type { ApplicationRoute } from '../../../../sim/http/routes/route.ts';
+import { asText } from '../../../../sim/http/template.ts';
 import type { RouteFeature } from '../knowledge.ts';
 
 /** A cache for `nounOf`. Each field is compared with each column, and a large application has a thousand columns. */

@@ -1,5 +1,5 @@
 /** Guesses that a made-up id stands for a part of what some write creates, such as a stop of a trip. */
-import { guesses } from '../../../../plugin-api/node.ts';
+import { guesses } from '../../../../sim/http/guesses.ts';
 import type { LearntRequest } from '../knowledge.ts';
 import type { RefusedStep, RequestCandidate } from './candidates.ts';
 import { withFields } from './fields.ts';

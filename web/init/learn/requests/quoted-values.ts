@@ -1,7 +1,8 @@
 /** An error that quotes a made-up value suggests that the service has looked that value up, whatever its field is called. */
 
-import { distinctBy, fillText, type Values, variablesIn } from '../../../../plugin-api/engine.ts';
-import { guesses, wordsOf } from '../../../../plugin-api/node.ts';
+import { distinctBy } from '../../../../sim/check/collections.ts';
+import { guesses, wordsOf } from '../../../../sim/http/guesses.ts';
+import { fillText, type Values, variablesIn } from '../../../../sim/http/template.ts';
 import type { SentField, ValueSource } from '../knowledge.ts';
 import { complaintsIn } from './complaints.ts';
 import { nounOf } from './names.ts';

@@ -1,14 +1,11 @@
 /** What a service has done with one request, and what that means. */
-import {
-  asString,
-  type CookieJar,
-  type Delivery,
-  isWorking,
-  type Outgoing,
-  parsed,
-  propertiesOf,
-} from '../../../../plugin-api/engine.ts';
-import { guesses } from '../../../../plugin-api/node.ts';
+
+import { isWorking } from '../../../../sim/check/answers.ts';
+import { asString, propertiesOf } from '../../../../sim/check/plain.ts';
+import type { CookieJar } from '../../../../sim/http/client/cookies.ts';
+import type { Delivery } from '../../../../sim/http/client/exchange.ts';
+import { guesses } from '../../../../sim/http/guesses.ts';
+import { type Outgoing, parsed } from '../../../../sim/http/messages.ts';
 import type { DirectedWorld } from '../../../races/lab/directed-world.ts';
 import type { MissingCapability, Obstacle } from '../knowledge.ts';
 import type { WatchedReads } from './reads.ts';

@@ -3,8 +3,8 @@
  * The comparisons suggest valid values, as they do in fuzzers (Aschermann et al., *REDQUEEN*, NDSS 2019, §III).
  */
 import { types } from 'node:util';
-import type { InspectedThread, ProgramInspector } from '../../../../plugin-api/engine.ts';
-import type { Untyped } from '../../../../plugin-api/node.ts';
+import type { InspectedThread, ProgramInspector } from '../../../../sim/engine/world/programs/inspector.ts';
+import type { Untyped } from '../../../../sim/sandbox/modules/node-internals.ts';
 
 /** Where a field is in a request: `['body', 'items', '0', 'id']`. It begins with `body`, `query`, `parameters`, `headers` or `cookies`. */
 export type RequestPlace = readonly string[];

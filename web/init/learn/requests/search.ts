@@ -3,16 +3,11 @@
  * those that the program has looked for, or else changes one field and keeps the change if the request gets further.
  */
 
-import { type FullStep, fillText } from '../../../../plugin-api/engine.ts';
-import {
-  type ApplicationRoute,
-  flattened,
-  guesses,
-  isWrite,
-  type Schema,
-  someList,
-  wordsOf,
-} from '../../../../plugin-api/node.ts';
+import { guesses, someList, wordsOf } from '../../../../sim/http/guesses.ts';
+import type { FullStep } from '../../../../sim/http/requests/notation.ts';
+import { flattened, type Schema } from '../../../../sim/http/routes/json-schema.ts';
+import { type ApplicationRoute, isWrite } from '../../../../sim/http/routes/route.ts';
+import { fillText } from '../../../../sim/http/template.ts';
 import type { HeaderTemplates, LearntRequest } from '../knowledge.ts';
 import { complaintsIn, type FieldComplaint } from './complaints.ts';
 import { holdsFields, type Preferences, type RequestField, RequestFields } from './fields.ts';

@@ -1,14 +1,11 @@
 /** Extracts the values that a scenario step sends in its headers, query and body, whether the step was learnt or written by hand. */
 
-import {
-  bodyText,
-  type FullStep,
-  fill,
-  parsed,
-  planRequests,
-  propertiesOf,
-} from '../../../../plugin-api/engine.ts';
-import type { ApplicationRoute } from '../../../../plugin-api/node.ts';
+import { propertiesOf } from '../../../../sim/check/plain.ts';
+import { bodyText, parsed } from '../../../../sim/http/messages.ts';
+import { fill } from '../../../../sim/http/requests/fill.ts';
+import type { FullStep } from '../../../../sim/http/requests/notation.ts';
+import { planRequests } from '../../../../sim/http/requests/plan.ts';
+import type { ApplicationRoute } from '../../../../sim/http/routes/route.ts';
 import type { RequestPlace } from './reads.ts';
 
 type Sent = readonly [path: RequestPlace, value: unknown];

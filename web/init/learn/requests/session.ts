@@ -3,21 +3,19 @@
  * variables first, and asks a guarded route whether a session has ended. How a request is filled, sent and repeated is up to `sim/http`.
  */
 
+import { CookieJar } from '../../../../sim/http/client/cookies.ts';
 import {
-  CookieJar,
-  type FullStep,
-  fill,
-  Identity,
-  mayExpireWithin,
-  planRequests,
-  type Received,
-  type RequestPlan,
   type RetryPolicy,
-  renewSessions,
   retryPolicies,
   sendWithRetries,
-  variablesIn,
-} from '../../../../plugin-api/engine.ts';
+} from '../../../../sim/http/client/retry-policies.ts';
+import type { Received } from '../../../../sim/http/messages.ts';
+import { fill } from '../../../../sim/http/requests/fill.ts';
+import type { FullStep } from '../../../../sim/http/requests/notation.ts';
+import { planRequests, type RequestPlan } from '../../../../sim/http/requests/plan.ts';
+import { variablesIn } from '../../../../sim/http/template.ts';
+import { Identity } from '../../../../sim/http/workload/identity.ts';
+import { mayExpireWithin, renewSessions } from '../../../../sim/http/workload/renewal.ts';
 import type { HeaderTemplates, LearntRequest, ServiceKnowledge, SignIn, ValueSource } from '../knowledge.ts';
 import { hasPassed, hasWorked, isUnauthorized, type Reaction, type ServiceInspector } from './reaction.ts';
 import { literal } from './values.ts';

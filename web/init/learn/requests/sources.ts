@@ -1,7 +1,9 @@
 /** Finds the values in responses that other requests may need, and ranks them for a field. */
 
-import { formatJsonPath, type Received } from '../../../../plugin-api/engine.ts';
-import { guesses, shapeOf, wordsOf } from '../../../../plugin-api/node.ts';
+import { formatJsonPath } from '../../../../sim/engine/scenario/json-path.ts';
+import { guesses, wordsOf } from '../../../../sim/http/guesses.ts';
+import type { Received } from '../../../../sim/http/messages.ts';
+import { shapeOf } from '../../../../sim/http/routes/paths.ts';
 import type { LearntRequest, ReferringField, ServiceKnowledge, ValueSource } from '../knowledge.ts';
 import { nounOf, routeSubject, stemOf, subjectOf } from './names.ts';
 import { effectsOf, obstacleIn, type Reaction } from './reaction.ts';

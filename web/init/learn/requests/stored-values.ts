@@ -3,8 +3,9 @@
  * unnoticed.
  */
 
-import { freshVariables, variablesIn } from '../../../../plugin-api/engine.ts';
-import { wordsOf } from '../../../../plugin-api/node.ts';
+import { wordsOf } from '../../../../sim/http/guesses.ts';
+import { variablesIn } from '../../../../sim/http/template.ts';
+import { freshVariables } from '../../../../sim/http/workload/variables.ts';
 import type { LearntRequest } from '../knowledge.ts';
 import { withFields } from './fields.ts';
 import { freeName, nounOf } from './names.ts';

@@ -1,7 +1,7 @@
 /** The tables of a service's Postgres or SQLite, with their constraints and what the seeds have put there. */
 
-import type { SqliteDatabase } from '../../../../plugin-api/engine.ts';
-import { guesses } from '../../../../plugin-api/node.ts';
+import type { SqliteDatabase } from '../../../../sim/engine/world/programs/sqlite-databases.ts';
+import { guesses } from '../../../../sim/http/guesses.ts';
 
 export interface Column {
   readonly store: 'postgres' | 'sqlite';

@@ -1,15 +1,11 @@
 /** Values to try for a field that is not a reference. Strings vary with `{key}`. */
 import { Random, stringMatching } from 'fast-check';
 import { xorshift128plus } from 'pure-rand/generator/xorshift128plus';
-import { asString, escapeTemplate, getOrCreate, propertiesOf } from '../../../../plugin-api/engine.ts';
-import {
-  fieldValues,
-  guesses,
-  type Schema,
-  someList,
-  suggestedBy,
-  wordsOf,
-} from '../../../../plugin-api/node.ts';
+import { getOrCreate } from '../../../../sim/check/collections.ts';
+import { asString, propertiesOf } from '../../../../sim/check/plain.ts';
+import { fieldValues, guesses, someList, suggestedBy, wordsOf } from '../../../../sim/http/guesses.ts';
+import type { Schema } from '../../../../sim/http/routes/json-schema.ts';
+import { escapeTemplate } from '../../../../sim/http/template.ts';
 import type { Column } from './tables.ts';
 
 export interface ValueClues {

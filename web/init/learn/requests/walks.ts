@@ -3,8 +3,10 @@
  * them into scenario steps. The search sees each request with one variable that selects its variant, and sees the guest (a second user) as
  * a second client.
  */
-import type { FullStep, ListedRequest, RequestVariable } from '../../../../plugin-api/engine.ts';
-import { isWrite, titleOf } from '../../../../plugin-api/node.ts';
+import type { FullStep } from '../../../../sim/http/requests/notation.ts';
+import { titleOf } from '../../../../sim/http/requests/routes.ts';
+import { isWrite } from '../../../../sim/http/routes/route.ts';
+import type { ListedRequest, RequestVariable } from '../../../../sim/http/serial-support.ts';
 import type { ClientMove } from '../../../races/experiment.ts';
 import { type MoveSequence, Moves, valuesOf } from '../../../races/moves.ts';
 import { PreconditionSearch, type WorkingRequest } from '../../../races/survey/preconditions.ts';

@@ -6,17 +6,16 @@
 import { existsSync, readFileSync, rmSync } from 'node:fs';
 import { isDeepStrictEqual } from 'node:util';
 import { type Document, type Node, parse, parseDocument, type YAMLMap } from 'yaml';
-import { type DataMap, isMap, propertiesOf, readYaml } from '../../../../plugin-api/engine.ts';
-import {
-  badScenarios,
-  maskedExcept,
-  textIn,
-  UsageError,
-  unwritable,
-  writeWhole,
-  writeWithFolder,
-} from '../../../../plugin-api/node.ts';
-import { basesOf, learntFileOf, withBases, writtenBases } from '../../../../plugin-api/sweep.ts';
+import { isMap, propertiesOf } from '../../../../sim/check/plain.ts';
+import type { DataMap } from '../../../../sim/engine/scenario/notation/source.ts';
+import { readYaml } from '../../../../sim/engine/scenario/notation/yaml.ts';
+import { badScenarios, UsageError, unwritable } from '../../../../sim/platform/usage-error.ts';
+import { textIn } from '../../../../sim/programs/commands/files.ts';
+import { maskedExcept } from '../../../../sim/programs/secrets/secrets.ts';
+import { writeWhole, writeWithFolder } from '../../../../sim/sandbox/modules/whole-file.ts';
+import { basesOf } from '../../../../sim/sweep/extends.ts';
+import { withBases, writtenBases } from '../../../../sim/sweep/load/drafts.ts';
+import { learntFileOf } from '../../../../sim/sweep/load/scenario-files.ts';
 import { type DraftMock, mocksIn, mocksText } from '../../draft/mocks.ts';
 import { newScenarioText } from './text.ts';
 

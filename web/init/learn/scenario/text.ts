@@ -1,24 +1,26 @@
 /** The text of a service's scenario, and of the file with what was learnt. */
 
 import { stringify } from 'yaml';
+import { writeStep } from '../../../../sim/engine/scenario/machines/database.ts';
 import {
-  type ApplicationProject,
-  type Database,
-  type DraftProgram,
-  omittedLines,
-  programsOf,
-  schemaLine,
-} from '../../../../plugin-api/commands.ts';
+  literalVariables,
+  withoutPlaceholders,
+} from '../../../../sim/engine/scenario/machines/placeholders.ts';
+import { asWritten } from '../../../../sim/http/requests/local-steps.ts';
 import {
-  asWritten,
   type FullStep,
   firstTargetOf,
-  literalVariables,
   type RequestSettings,
-  withoutPlaceholders,
-  writeStep,
-} from '../../../../plugin-api/engine.ts';
-import { titleOf } from '../../../../plugin-api/node.ts';
+} from '../../../../sim/http/requests/notation.ts';
+import { titleOf } from '../../../../sim/http/requests/routes.ts';
+import type { Database } from '../../../../sim/init/reading/environment.ts';
+import { omittedLines } from '../../../../sim/init/reading/omitted.ts';
+import {
+  type ApplicationProject,
+  type DraftProgram,
+  programsOf,
+} from '../../../../sim/init/reading/project.ts';
+import { schemaLine } from '../../../../sim/init/reading/scripts.ts';
 import type { RouteCoverage } from '../coverage.ts';
 import type { LearntWorkload } from './workload.ts';
 import { basePathOf, prefixed } from './written.ts';

@@ -1,13 +1,11 @@
 /** Turns what was learnt into the keys of a workload. */
 
-import {
-  type FullStep,
-  lineOf,
-  mentions,
-  type RequestLine,
-  variablesIn,
-} from '../../../../plugin-api/engine.ts';
-import { type ApplicationRoute, guesses, isWrite, shapeOf, wordsOf } from '../../../../plugin-api/node.ts';
+import { guesses, wordsOf } from '../../../../sim/http/guesses.ts';
+import type { FullStep } from '../../../../sim/http/requests/notation.ts';
+import { lineOf, mentions, type RequestLine } from '../../../../sim/http/requests/routes.ts';
+import { shapeOf } from '../../../../sim/http/routes/paths.ts';
+import { type ApplicationRoute, isWrite } from '../../../../sim/http/routes/route.ts';
+import { variablesIn } from '../../../../sim/http/template.ts';
 import type {
   HeaderTemplates,
   LearntRequest,

@@ -1,22 +1,20 @@
 /** Reads the hand-written part of a scenario, so that `skerry init` respects the owner's requests and sign-in steps while it learns. */
 
 import { z } from 'zod';
+import { isMap, propertiesOf } from '../../../../sim/check/plain.ts';
+import type { DataMap } from '../../../../sim/engine/scenario/notation/source.ts';
+import { asRequest } from '../../../../sim/http/requests/local-steps.ts';
 import {
-  asRequest,
-  type DataMap,
   type FullStep,
-  fillJson,
   firstTargetOf,
-  isMap,
-  propertiesOf,
   type RequestSettings,
   requestKeys,
   type SetUpStep,
   stepsIn,
-  variablesIn,
   type WrittenStep,
-} from '../../../../plugin-api/engine.ts';
-import { mergePatch } from '../../../../plugin-api/sweep.ts';
+} from '../../../../sim/http/requests/notation.ts';
+import { fillJson, variablesIn } from '../../../../sim/http/template.ts';
+import { mergePatch } from '../../../../sim/sweep/extends.ts';
 import { routeKeys } from '../../../routes/notation.ts';
 import type { SignIn } from '../knowledge.ts';
 import { learntStep } from '../sign-in/entry.ts';

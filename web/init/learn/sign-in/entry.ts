@@ -1,6 +1,7 @@
 /** The steps with which a client signs in. */
-import type { FullStep } from '../../../../plugin-api/engine.ts';
-import { type ApplicationRoute, titleOf } from '../../../../plugin-api/node.ts';
+import type { FullStep } from '../../../../sim/http/requests/notation.ts';
+import { titleOf } from '../../../../sim/http/requests/routes.ts';
+import type { ApplicationRoute } from '../../../../sim/http/routes/route.ts';
 import { type LearntRequest, type SignIn, unobserved } from '../knowledge.ts';
 import type { RequestAttempt } from '../requests/search.ts';
 import type { Credential } from './gate.ts';

@@ -1,13 +1,12 @@
 /** Finds the routes that refuse anonymous clients, and how the service expects a client to present its session. */
 
-import {
-  CookieJar,
-  type FullStep,
-  find,
-  nameAndValueOf,
-  type Received,
-} from '../../../../plugin-api/engine.ts';
-import { type ApplicationRoute, guesses, isWrite, titleOf } from '../../../../plugin-api/node.ts';
+import { CookieJar, nameAndValueOf } from '../../../../sim/http/client/cookies.ts';
+import { guesses } from '../../../../sim/http/guesses.ts';
+import type { Received } from '../../../../sim/http/messages.ts';
+import type { FullStep } from '../../../../sim/http/requests/notation.ts';
+import { titleOf } from '../../../../sim/http/requests/routes.ts';
+import { find } from '../../../../sim/http/responses/captures.ts';
+import { type ApplicationRoute, isWrite } from '../../../../sim/http/routes/route.ts';
 import { type HeaderTemplates, type LearntRequest, unobserved } from '../knowledge.ts';
 import { isCredential, isLogout, isRemoval, routeWords, usualHeader } from '../requests/names.ts';
 import { hasWorked, isUnauthorized, type Reaction } from '../requests/reaction.ts';

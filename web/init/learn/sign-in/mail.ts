@@ -1,7 +1,8 @@
 /** Reads the codes that a service sends by mail. */
 
-import type { Received } from '../../../../plugin-api/engine.ts';
-import { type ApplicationRoute, guesses } from '../../../../plugin-api/node.ts';
+import { guesses } from '../../../../sim/http/guesses.ts';
+import type { Received } from '../../../../sim/http/messages.ts';
+import type { ApplicationRoute } from '../../../../sim/http/routes/route.ts';
 import { type LearntRequest, unobserved } from '../knowledge.ts';
 import type { TrialSession } from '../requests/session.ts';
 

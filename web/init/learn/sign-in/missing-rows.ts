@@ -1,15 +1,11 @@
 /** Makes up the row that a handler has looked for in vain, such as the wallet that another service creates for each user. */
 
-import {
-  asRequest,
-  escapeTemplate,
-  type FullStep,
-  fillText,
-  isMap,
-  schemaIn,
-  variablesIn,
-} from '../../../../plugin-api/engine.ts';
-import { guesses } from '../../../../plugin-api/node.ts';
+import { isMap } from '../../../../sim/check/plain.ts';
+import { schemaIn } from '../../../../sim/engine/world/programs/read-write-sets.ts';
+import { guesses } from '../../../../sim/http/guesses.ts';
+import { asRequest } from '../../../../sim/http/requests/local-steps.ts';
+import type { FullStep } from '../../../../sim/http/requests/notation.ts';
+import { escapeTemplate, fillText, variablesIn } from '../../../../sim/http/template.ts';
 import type { MissingRow } from '../knowledge.ts';
 import { nounOf } from '../requests/names.ts';
 import { hasWorked, isUnauthorized, obstacleIn, progressOf, type Reaction } from '../requests/reaction.ts';

@@ -1,6 +1,6 @@
 /** The users that the set-up signs in, and as whom any client can act: an administrator, the guest, and those with other roles. */
 
-import type { Received } from '../../../../plugin-api/engine.ts';
+import type { Received } from '../../../../sim/http/messages.ts';
 import type { HeaderTemplates, LearntRequest } from '../knowledge.ts';
 import { hasPassed } from '../requests/reaction.ts';
 import type { TrialSession } from '../requests/session.ts';

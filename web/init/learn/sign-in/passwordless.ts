@@ -1,16 +1,13 @@
 /** Signs in without a password: with tokens that are signed with a secret of the scenario, or by the mock of a provider. */
 
-import {
-  asRequest,
-  CookieJar,
-  isMap,
-  propertiesOf,
-  type Received,
-  type SetUpStep,
-  type SignStep,
-  variablesIn,
-} from '../../../../plugin-api/engine.ts';
-import { guesses, titleOf } from '../../../../plugin-api/node.ts';
+import { isMap, propertiesOf } from '../../../../sim/check/plain.ts';
+import { CookieJar } from '../../../../sim/http/client/cookies.ts';
+import { guesses } from '../../../../sim/http/guesses.ts';
+import type { Received } from '../../../../sim/http/messages.ts';
+import { asRequest } from '../../../../sim/http/requests/local-steps.ts';
+import type { SetUpStep, SignStep } from '../../../../sim/http/requests/notation.ts';
+import { titleOf } from '../../../../sim/http/requests/routes.ts';
+import { variablesIn } from '../../../../sim/http/template.ts';
 import type { LearntRequest } from '../knowledge.ts';
 import { isCredential, isLogout, routeWords } from '../requests/names.ts';
 import { RequestSearch } from '../requests/search.ts';

@@ -1,7 +1,8 @@
 /** Creates extra users and gives them other roles directly in the database, to reach routes that refuse all ordinary users. */
 
-import { asRequest, variablesIn } from '../../../../plugin-api/engine.ts';
-import { guesses, wordsOf } from '../../../../plugin-api/node.ts';
+import { guesses, wordsOf } from '../../../../sim/http/guesses.ts';
+import { asRequest } from '../../../../sim/http/requests/local-steps.ts';
+import { variablesIn } from '../../../../sim/http/template.ts';
 import type { RoleAccount } from '../knowledge.ts';
 import { freeName, nounOf } from '../requests/names.ts';
 import type { TrialSession } from '../requests/session.ts';

@@ -1,7 +1,8 @@
 /** Guesses how to log in to the accounts that a project's seeds have created in the simulated database. */
 import { readdirSync } from 'node:fs';
 import { parseEnv } from 'node:util';
-import { foldersBelow, type Guess, guesses, isFile, textIn } from '../../../../plugin-api/node.ts';
+import { type Guess, guesses } from '../../../../sim/http/guesses.ts';
+import { foldersBelow, isFile, textIn } from '../../../../sim/programs/commands/files.ts';
 import type { ServiceInspector } from '../requests/reaction.ts';
 import { userTables } from './user-rows.ts';
 

@@ -1,13 +1,13 @@
 /** Gets accounts: one for each client if anybody may sign up, and that of an administrator if the service has one. */
 
-import {
-  CookieJar,
-  escapeTemplate,
-  type FullStep,
-  type Received,
-  retryPolicies,
-} from '../../../../plugin-api/engine.ts';
-import { type ApplicationRoute, type Guess, guesses, isWrite, titleOf } from '../../../../plugin-api/node.ts';
+import { CookieJar } from '../../../../sim/http/client/cookies.ts';
+import { retryPolicies } from '../../../../sim/http/client/retry-policies.ts';
+import { type Guess, guesses } from '../../../../sim/http/guesses.ts';
+import type { Received } from '../../../../sim/http/messages.ts';
+import type { FullStep } from '../../../../sim/http/requests/notation.ts';
+import { titleOf } from '../../../../sim/http/requests/routes.ts';
+import { type ApplicationRoute, isWrite } from '../../../../sim/http/routes/route.ts';
+import { escapeTemplate } from '../../../../sim/http/template.ts';
 import type { LearntRequest, SignIn } from '../knowledge.ts';
 import { routeWords } from '../requests/names.ts';
 import { effectsOf, hasWorked, obstacleIn, type Reaction } from '../requests/reaction.ts';

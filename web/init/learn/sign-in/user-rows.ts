@@ -1,7 +1,8 @@
 /** Makes up the row of a user, and the claims that a service reads in that user's token. Experiments decide what is kept. */
 
-import { escapeTemplate, type SignStep } from '../../../../plugin-api/engine.ts';
-import { type Guess, guesses } from '../../../../plugin-api/node.ts';
+import { type Guess, guesses } from '../../../../sim/http/guesses.ts';
+import type { SignStep } from '../../../../sim/http/requests/notation.ts';
+import { escapeTemplate } from '../../../../sim/http/template.ts';
 import { nounOf } from '../requests/names.ts';
 import type { Column } from '../requests/tables.ts';
 

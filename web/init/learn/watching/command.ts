@@ -6,16 +6,13 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { fileURLToPath } from 'node:url';
-import { type Database, serviceAt, usualPorts } from '../../../../plugin-api/commands.ts';
-import { entriesOf, parsed } from '../../../../plugin-api/engine.ts';
-import {
-  createTemporaryFolder,
-  foldersBelow,
-  isFile,
-  textIn,
-  UsageError,
-} from '../../../../plugin-api/node.ts';
-import type { Loaded } from '../../../../plugin-api/sweep.ts';
+import { entriesOf } from '../../../../sim/engine/scenario/machines/spec.ts';
+import { parsed } from '../../../../sim/http/messages.ts';
+import { type Database, serviceAt, usualPorts } from '../../../../sim/init/reading/environment.ts';
+import { createTemporaryFolder } from '../../../../sim/platform/temporary-folder.ts';
+import { UsageError } from '../../../../sim/platform/usage-error.ts';
+import { foldersBelow, isFile, textIn } from '../../../../sim/programs/commands/files.ts';
+import type { Loaded } from '../../../../sim/sweep/load/load.ts';
 import { preloadText, type WatchedProcess } from './preload.ts';
 import { isOfProject, programsIn, type WatchedStart } from './programs.ts';
 import type { SandboxMessage, SandboxPlan } from './sandbox.ts';

@@ -1,5 +1,5 @@
 /** The script that each Node process of a watched command loads first. Its functions are copied as text and must be self-contained. */
-import type { Untyped } from '../../../../plugin-api/node.ts';
+import type { Untyped } from '../../../../sim/sandbox/modules/node-internals.ts';
 
 type Require = (name: string) => Untyped;
 

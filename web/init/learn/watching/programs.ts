@@ -3,32 +3,27 @@ import { spawnSync } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import { parse, sep } from 'node:path';
 import { quote } from 'shell-quote';
+import { guesses } from '../../../../sim/http/guesses.ts';
 import {
-  type ApplicationProject,
-  asRelative,
   confidential,
   type Database,
-  type DraftProgram,
-  type NodeCommand,
   override,
   plausibleValue,
   pointedAt,
-  programName,
-  programOf,
   serviceAt,
   settingOf,
   usualDatabases,
-} from '../../../../plugin-api/commands.ts';
+} from '../../../../sim/init/reading/environment.ts';
 import {
-  guesses,
-  isInPackage,
-  preloadsOf,
-  relativePath,
-  textIn,
-  typeScriptHooks,
-  UsageError,
-  workspaceAround,
-} from '../../../../plugin-api/node.ts';
+  type ApplicationProject,
+  type DraftProgram,
+  programName,
+} from '../../../../sim/init/reading/project.ts';
+import { asRelative, type NodeCommand, programOf } from '../../../../sim/init/reading/scripts.ts';
+import { isInPackage, relativePath } from '../../../../sim/platform/paths.ts';
+import { UsageError } from '../../../../sim/platform/usage-error.ts';
+import { textIn, workspaceAround } from '../../../../sim/programs/commands/files.ts';
+import { preloadsOf, typeScriptHooks } from '../../../../sim/programs/process/node-arguments.ts';
 import { machineName } from '../../machine-names.ts';
 import { sourceText } from '../../source-text.ts';
 import type { WatchedProcess } from './preload.ts';

@@ -19,7 +19,7 @@ import {
 import { createServer, type Server } from 'node:net';
 import { hostname } from 'node:os';
 import { join } from 'node:path';
-import { propertiesOf } from '../../../../plugin-api/engine.ts';
+import { propertiesOf } from '../../../../sim/check/plain.ts';
 
 export interface SandboxPlan {
   readonly command: string;

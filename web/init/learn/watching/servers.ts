@@ -6,21 +6,19 @@ import { createServer as createListener, type Socket } from 'node:net';
 import { dirname, join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { createSecureContext, TLSSocket } from 'node:tls';
-import { type DatabaseSpec, entriesOf, fillJson, type MockSpec } from '../../../../plugin-api/engine.ts';
-import {
-  DatabaseSession,
-  directAddress,
-  findRoute,
-  type Instance,
-  kinds,
-  mailPorts,
-  mockCredentials,
-  parseBody,
-  protocolVersion,
-  type Server,
-  SmtpSession,
-} from '../../../../plugin-api/node.ts';
-import { imageOf, type Loaded, planDatabases } from '../../../../plugin-api/sweep.ts';
+import { type DatabaseSpec, entriesOf } from '../../../../sim/engine/scenario/machines/spec.ts';
+import type { MockSpec } from '../../../../sim/http/servers/notation.ts';
+import { findRoute, parseBody } from '../../../../sim/http/servers/routes.ts';
+import { SmtpSession } from '../../../../sim/http/servers/smtp.ts';
+import { fillJson } from '../../../../sim/http/template.ts';
+import { directAddress, type Instance, type Server } from '../../../../sim/programs/databases/engine.ts';
+import { kinds } from '../../../../sim/programs/databases/kinds.ts';
+import { protocolVersion } from '../../../../sim/programs/databases/postgres/wire.ts';
+import { DatabaseSession } from '../../../../sim/programs/databases/session.ts';
+import { mailPorts } from '../../../../sim/programs/process/missing.ts';
+import { mockCredentials } from '../../../../sim/programs/process/web/mock-certificate.ts';
+import type { Loaded } from '../../../../sim/sweep/load/load.ts';
+import { imageOf, planDatabases } from '../../../../sim/sweep/load/migrations/preparation.ts';
 
 export class ThrowawayServers {
   /** The connection handler for each port. */
