@@ -31,6 +31,7 @@ import './http/additions.ts';
 export type { Guarantees } from '../protocols/guarantees.ts';
 export type { OptionsOf, OptionTable, OptionValues } from '../protocols/options.ts';
 export type { Assumptions, Protocol, Role } from '../protocols/protocol.ts';
+export { assertHolds } from './assert-holds.ts';
 export type { History, Operation } from './check/history.ts';
 export {
   atTheEnd,
@@ -61,12 +62,13 @@ export {
 export { listStrategies } from './engine/search/seeds.ts';
 export type { CheckResult } from './engine/verdict/results.ts';
 export type { HttpClient } from './http/workload/functions.ts';
+export { loadScenario } from './load-scenario.ts';
 export { defineScenario, type ScenarioExtension, type ScenarioFile } from './sweep/load/define-scenario.ts';
-export { type Loaded, loadScenario } from './sweep/load/load.ts';
+export type { Loaded } from './sweep/load/load.ts';
 export { shrinkFailure } from './sweep/runner/shrink.ts';
 export { type SweepResult, sweep } from './sweep/runner/sweep.ts';
 export { WorkerPool } from './sweep/runner/worker-pool.ts';
-export { type AssertOptions, assertHolds, SimulationError } from './testing/check.ts';
+export { type AssertOptions, SimulationError } from './testing/check.ts';
 export { ScenarioError, type ScenarioValue } from './testing/input.ts';
 export type { ArbitraryScenario, CheckName, ProtocolName, WorkloadName } from './testing/names/types.ts';
 export type { Seeds } from './testing/seeds.ts';

@@ -1,8 +1,11 @@
 /**
- * Registers the plug-ins, with one line each. Nothing else in the simulator names them.
+ * The plug-ins. Only the entry points beside this file import them, and hand them down to the command line and the loader. That puts the
+ * ones which a scenario needs into its catalogue, where sweeps and findings find their hooks.
  *
- * A plug-in is a top-level folder whose `plugin.ts` exports one small object, and loads the rest when it is needed. `sweep/load/plugins.ts`,
- * `sweep/findings/sources.ts` and `cli/plugins.ts` say what that object has.
+ * A plug-in is a top-level folder whose `plugin.ts` exports one small `CommandPlugin`, and loads the rest when it is needed.
  */
 
-export { web } from '../web/plugin.ts';
+import { web } from '../web/plugin.ts';
+import type { CommandPlugin } from './cli/command.ts';
+
+export const plugins: readonly CommandPlugin[] = [web];

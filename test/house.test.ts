@@ -59,6 +59,8 @@ const topLayers = [
   'sim/init',
   'sim/testing',
 ];
+/** These lie above the plug-ins, and hand them down. */
+const entryPoints = ['sim/plugins.ts', 'entry points', 'sim/main.ts'];
 const outsideSkerry = ['example programs', 'test'];
 
 /** A layer that consists of the folder or the file of its name. */
@@ -78,10 +80,6 @@ const portable = (name: string, mayImport: string[], mayImportTypes?: string[]) 
   layerAt(name, true, mayImport, mayImportTypes);
 const onNode = (name: string, mayImport: string[], mayImportTypes?: string[]) =>
   layerAt(name, false, ['node:', 'sim/platform', ...mayImport], mayImportTypes);
-
-/** The one file that names plug-ins, and those that ask it for them. This is the only import that goes upwards. */
-const registry = 'sim/plugins.ts';
-const asksPlugins = ['sim/cli/plugins.ts', 'sim/sweep/findings/sources.ts', 'sim/sweep/load/plugins.ts'];
 
 const inPlugins = (paths: string): RegExp[] =>
   plugins.map((folder) => new RegExp(`^${folder}/(?!test/)(${paths})`));
@@ -104,7 +102,7 @@ const pluginLayers: readonly Layer[] = [
     name: 'plug-ins',
     at: inPlugins(''),
     mayImport: ['*', 'search of plug-ins', 'reports of plug-ins'],
-    never: outsideSkerry,
+    never: [...entryPoints, ...outsideSkerry],
     isPortable: false,
   },
 ];
@@ -295,7 +293,7 @@ const layers: readonly Layer[] = [
   },
   {
     ...layerAt('sim/http/routes', false, ['*']),
-    never: [...topLayers, 'sim/main.ts', 'sim/cli', ...outsideSkerry],
+    never: [...topLayers, 'sim/cli', ...entryPoints, ...outsideSkerry],
   },
   portable(
     'sim/http',
@@ -318,11 +316,19 @@ const layers: readonly Layer[] = [
   ...topLayers.map(
     (name, index): Layer => ({
       ...layerAt(name, false, ['*']),
-      never: [...topLayers.slice(index + 1), 'sim/main.ts', 'sim/cli', ...outsideSkerry],
+      never: [...topLayers.slice(index + 1), 'sim/cli', ...entryPoints, ...outsideSkerry],
     }),
   ),
+  layerAt('sim/plugins.ts', false, ['plug-ins'], ['sim/cli']),
   { ...layerAt('sim/main.ts', false, ['*']), never: ['sim/cli', ...outsideSkerry] },
-  { ...layerAt('sim/cli', false, ['*']), never: outsideSkerry },
+  {
+    name: 'entry points',
+    at: [/^sim\/[^/]+$/],
+    mayImport: ['*'],
+    never: ['sim/main.ts', ...outsideSkerry],
+    isPortable: false,
+  },
+  { ...layerAt('sim/cli', false, ['*']), never: [...entryPoints, ...outsideSkerry] },
   {
     // They are written as a user would write them, so they get at skerry through its package only.
     name: 'example programs',
@@ -430,13 +436,11 @@ const layers: readonly Layer[] = [
     mayImportTypes: ['sim/check', 'sim/engine', 'data of sim/http', 'sim/http/explain'],
     isPortable: true,
   },
-  layerAt(registry, false, ['plug-ins']),
   ...(plugins.length === 0 ? [] : pluginLayers),
   { name: 'test', at: ['test/', /^\w+\/test\//], mayImport: ['*'], isPortable: false },
 ];
 
-const isOfPlugins = (path: string): boolean =>
-  path === registry || plugins.some((folder) => path.startsWith(`${folder}/`));
+const isOfPlugins = (path: string): boolean => plugins.some((folder) => path.startsWith(`${folder}/`));
 
 const layerOf = (path: string): Layer | undefined =>
   layers.find(({ at }) =>
@@ -467,7 +471,6 @@ const importsWhatItMay: Rule = (source) => {
         (layer.name === 'test' || !isOfPlugins(target)));
     const isAllowed =
       (other !== undefined && layer === other) ||
-      (target === registry && asksPlugins.includes(path)) ||
       (target === 'sim/engine/source-location.ts' && path.startsWith('sim/')) ||
       layer.mayImport.some(fits) ||
       (isType && (layer.mayImportTypes ?? []).some(fits));
@@ -530,7 +533,7 @@ const computesTheSameEverywhere: Rule = ({ path, tree }) => {
 };
 
 /** The files through which text leaves skerry. Each masks secrets. */
-const exits = ['sim/cli/main.ts', 'sim/cli/terminal/terminal.ts', 'sim/testing/exits.ts'];
+const exits = ['sim/skerry.ts', 'sim/cli/terminal/terminal.ts', 'sim/testing/exits.ts'];
 
 /** Nothing else prints, so that no command and no kind of test can forget to mask a secret. */
 const printsThroughExits: Rule = ({ path, tree }) => {
@@ -776,7 +779,6 @@ async function allSources(): Promise<Source[]> {
 
 describe('the source code', async () => {
   const sources = await allSources();
-  const downwards = sources.filter(({ path }) => path !== registry);
 
   test('has files in every layer', () => {
     const used = new Set(sources.map(({ path }) => layerOf(path)?.name));
@@ -795,15 +797,15 @@ describe('the source code', async () => {
   });
 
   test('no two layers import each other, even indirectly', () => {
-    expect(cyclesIn(layerGraph(downwards))).toEqual([]);
+    expect(cyclesIn(layerGraph(sources))).toEqual([]);
   });
 
   test('no two folders of sim import each other, even indirectly', () => {
-    expect(cyclesIn(folderGraph(downwards))).toEqual([]);
+    expect(cyclesIn(folderGraph(sources))).toEqual([]);
   });
 
   test('no two files import each other, even indirectly', () => {
-    expect(cyclesIn(fileGraph(downwards))).toEqual([]);
+    expect(cyclesIn(fileGraph(sources))).toEqual([]);
   });
 });
 
@@ -841,6 +843,9 @@ describe('each rule detects violations', () => {
     ['scenarios/programs/notes/x.ts', 'sim/check/index.ts'],
     ['reports/x.ts', 'chalk'],
     ['sim/sweep/runner/x.ts', 'web/plugin.ts'],
+    ['sim/sweep/load/x.ts', 'sim/plugins.ts'],
+    ['sim/cli/x.ts', 'sim/plugins.ts'],
+    ['web/x.ts', 'sim/sim.ts'],
     ['web/races/x.ts', 'sim/platform/paths.ts'],
   ])('%s may not import %s', (path, target) => {
     expect(importing(path, target)).toContain('may not import');

@@ -1,20 +1,22 @@
 /** Runs scenarios and bodies as `assertHolds` and `simulate` do, but lets tests look inside the result. Bodies are neither shrunk nor saved. */
+
 import { test } from 'vitest';
+import { plugins } from '../sim/plugins.ts';
 import { framesOf, whereIn } from '../sim/sandbox/guards/nondeterminism.ts';
 import { type AssertOptions, checkAt } from '../sim/testing/check.ts';
 import { currentTest } from '../sim/testing/current-test.ts';
 import type { ScenarioValue } from '../sim/testing/input.ts';
-import { callingLocation, type TestLocation } from '../sim/testing/location.ts';
+import { callingLocation, type TestCall } from '../sim/testing/location.ts';
 import { failureError, inconclusiveError } from '../sim/testing/simulate/failure.ts';
 import type { AnyOptions } from '../sim/testing/simulate/options.ts';
 import { caseOf, isHopeless, type TestRun } from '../sim/testing/simulate/search.ts';
 import { prepare } from '../sim/testing/simulate/simulate.ts';
 import type { ScenarioSim } from '../sim/testing/simulate/types.ts';
 
-function callingTest(): TestLocation {
+function callingTest(): TestCall {
   const frames = callingLocation().frames!.filter((frame) => !frame.includes('test/results.ts'));
   const where = whereIn(framesOf(frames[0] ?? ''));
-  return { ...(where && { file: where.file }), frames };
+  return { ...(where && { file: where.file }), frames, plugins };
 }
 
 /** Unlike `assertHolds`, this runs all seeds by default. */

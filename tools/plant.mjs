@@ -72,9 +72,9 @@ async function programWith({ name, edits }) {
   rmSync(folder, { recursive: true, force: true });
   await build({
     entryPoints: {
-      skerry: 'sim/cli/main.ts',
+      skerry: 'sim/skerry.ts',
       worker: 'sim/sandbox/threads/worker.ts',
-      job: 'sim/sweep/runner/job.ts',
+      job: 'sim/job.ts',
     },
     outdir: `${folder}/dist`,
     bundle: true,

@@ -19,10 +19,11 @@ import type { Loaded } from '../sim/sweep/load/load.ts';
 import { errorLike, SimulationError } from '../sim/testing/check.ts';
 import { calledByTest, warnOnce } from '../sim/testing/exits.ts';
 import { ScenarioError } from '../sim/testing/input.ts';
-import type { TestLocation } from '../sim/testing/location.ts';
+import type { TestCall } from '../sim/testing/location.ts';
 import { checkOptionNames } from '../sim/testing/option-names.ts';
 import { runTest, type TestOptions } from '../sim/testing/run-test.ts';
 import { loadForTest } from '../sim/testing/test-inputs.ts';
+import { loadable } from './loadable.ts';
 import { Moves } from './races/moves.ts';
 import type { Call } from './races/observation.ts';
 import type { WebHooks } from './races/options.ts';
@@ -94,10 +95,10 @@ const requestsMax = 4;
  * @throws ScenarioError if the scenario or a request is invalid.
  */
 export function collide(options: CollideOptions): Promise<{ readonly schedules: number }> {
-  return calledByTest((location) => collideAt(location, options));
+  return calledByTest((location) => collideAt({ ...location, plugins: [loadable] }, options));
 }
 
-async function collideAt(location: TestLocation, options: CollideOptions): ReturnType<typeof collide> {
+async function collideAt(location: TestCall, options: CollideOptions): ReturnType<typeof collide> {
   const errors = new Map<string | undefined, unknown>();
   const loaded = await loadTest(location, options, errors);
   const result = await runTest(
@@ -130,7 +131,7 @@ const invalid = (path: string, message: string, hint?: string): ScenarioError =>
 
 /** @param errors gets what `check` throws, by its message */
 async function loadTest(
-  location: TestLocation,
+  location: TestCall,
   options: CollideOptions,
   errors: Map<string | undefined, unknown>,
 ): Promise<Loaded> {

@@ -1,14 +1,17 @@
-/** Importing this module adds the plug-in's hooks to findings, sweeps and reports. It exports what the plug-in adds to catalogues. */
+/** What the plug-in adds to the catalogue of a scenario on this computer: the race finder, with its hooks for findings and sweeps. */
 
 import { reportPlugins } from '../reports/plugin.ts';
-import { findingsPlugins } from '../sim/sweep/findings/plugin.ts';
-import { sweepPlugins } from '../sim/sweep/runner/plugin.ts';
+import { plugins as inBrowsers } from './catalogue.ts';
 import { reportPlugin } from './reports/plugin.ts';
 import { findingsPlugin, sweepPlugin } from './sweep/plugin.ts';
 
-export { checks, plugins } from './catalogue.ts';
+export { checks } from './catalogue.ts';
 export { withRouteKeys as extendWorkload } from './routes/notation.ts';
 
-findingsPlugins.push(findingsPlugin);
-sweepPlugins.push(sweepPlugin);
+export const plugins = inBrowsers.map((plugin) => ({
+  ...plugin,
+  findings: findingsPlugin,
+  sweeps: sweepPlugin,
+}));
+
 reportPlugins.push(reportPlugin);

@@ -1,31 +1,10 @@
 /** What the simulator knows of the plug-in for web services before it needs it. Everything else is loaded on use. */
 
-import type { CommandPlugin } from '../sim/cli/plugins.ts';
-import type { GuidePlugin } from '../sim/sweep/findings/sources.ts';
-import type { LoadablePlugin } from '../sim/sweep/load/plugins.ts';
-import { guideTo } from './sweep/guides.ts';
+import type { CommandPlugin } from '../sim/cli/command.ts';
+import { loadable } from './loadable.ts';
 
-/** The keys of `workload` that only the race finder reads. Without `model: self`, it explains that they need that. */
-const workloadKeys = [
-  'experiment',
-  'rounds',
-  'consistency',
-  'ignore',
-  'observe',
-  'routes',
-  'leftOut',
-  'unsent',
-];
-
-export const web: LoadablePlugin & CommandPlugin & GuidePlugin = {
-  isNeededBy: ({ workload, invariants }) =>
-    workload?.model === 'self' ||
-    workloadKeys.some((key) => key in (workload?.settings ?? {})) ||
-    // Invariants also judge the end states of work that has no model.
-    (invariants !== undefined && workload?.model === undefined),
-  load: () => import('./install.ts'),
-  guideTo,
-
+export const web: CommandPlugin = {
+  ...loadable,
   commands: {
     try: {
       about: 'Send requests to your service once, and see what they do',

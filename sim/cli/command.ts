@@ -1,6 +1,9 @@
 /** What a command is, and the arguments it receives. */
 
+import type { FallbackModel } from '../init/cluster/scenario-text.ts';
 import { UsageError } from '../platform/usage-error.ts';
+import type { Loaded } from '../sweep/load/load.ts';
+import type { LoadablePlugin } from '../sweep/load/plugins.ts';
 import type { JobRunner } from '../sweep/runner/worker-pool.ts';
 import { forgottenOption, near, quoted, sentence } from './arguments.ts';
 import type { ExitCode } from './exit.ts';
@@ -57,6 +60,7 @@ export interface OptionSpec {
 /** What a command has to work with, apart from its arguments. */
 export interface CommandContext {
   readonly terminal: Terminal;
+  readonly plugins: readonly CommandPlugin[];
   /** Aborted by the first interrupt. */
   readonly signal: AbortSignal;
   /** Performs the command's runs. By default, the command starts workers of its own. */
@@ -64,6 +68,33 @@ export interface CommandContext {
   /** The work of a sweep of one scenario whose seeds were not chosen. Default: `effortDefault`. */
   readonly effort?: number;
 }
+
+/** What a plug-in adds to the command line. */
+export interface CommandPlugin extends LoadablePlugin {
+  readonly commands: CommandTable;
+  /** Further options of `skerry run`. */
+  readonly runOptions: Readonly<Record<string, OptionSpec>>;
+  /** Applies those options to the scenarios. */
+  adjust(scenarios: readonly Loaded[], given: ParsedArgs): Promise<readonly Loaded[]>;
+  /** What it adds to the help of `skerry init`. */
+  readonly initHelp: {
+    readonly examples: readonly (readonly [command: string, about: string])[];
+    readonly details: string;
+  };
+  /** What `skerry init` offers for a cluster that fits none of the workloads. */
+  readonly fallbackModel: FallbackModel;
+  /** Writes a scenario for a project that is no cluster. Resolves with undefined if it finds nothing that it knows. */
+  init(request: InitRequest, context: CommandContext): Promise<ExitCode | undefined>;
+}
+
+/** What the user has asked `skerry init` for. */
+export type InitRequest = { readonly budgetMs: number | undefined } & (
+  | { readonly of: 'command'; readonly command: string }
+  /** `folder` is already the working directory, and `file` may not exist yet. */
+  | { readonly of: 'scenario'; readonly folder: string; readonly file: string }
+  /** The path is that of a program, or else the name of a new protocol. */
+  | { readonly of: 'project'; readonly path: string | undefined }
+);
 
 /** The arguments of a command, as typed. */
 export class ParsedArgs {

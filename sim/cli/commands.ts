@@ -1,12 +1,11 @@
 /** The table of commands: what the help needs to know before one of them is loaded. */
 
-import type { CommandTable } from './command.ts';
-import { commandPlugins } from './plugins.ts';
+import type { CommandPlugin, CommandTable } from './command.ts';
 
-export const commands: CommandTable = {
+export const commandsWith = (plugins: readonly CommandPlugin[]): CommandTable => ({
   run: {
     about: 'Run scenarios with many seeds, and check every run',
-    load: async () => (await import('./run/run.ts')).run,
+    load: async () => (await import('./run/run.ts')).runWith(plugins),
   },
   replay: {
     about: 'Replay a failure, shrink it and show its diagram',
@@ -22,9 +21,9 @@ export const commands: CommandTable = {
   },
   init: {
     about: 'Write a scenario for your system, or a new protocol',
-    load: async () => (await import('./init/init.ts')).init,
+    load: async () => (await import('./init/init.ts')).initWith(plugins),
   },
-  ...Object.assign({}, ...commandPlugins.map((plugin) => plugin.commands)),
+  ...Object.assign({}, ...plugins.map((plugin) => plugin.commands)),
   list: {
     about: 'Browse the built-in protocols, scenarios and checks',
     load: async () => (await import('./list/list.ts')).list,
@@ -84,4 +83,4 @@ export const commands: CommandTable = {
       },
     },
   },
-};
+});

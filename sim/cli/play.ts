@@ -176,7 +176,7 @@ async function prepareFailure(target: string, playing: Playing): Promise<Playabl
 async function preparePlayground(target: string, playing: Playing): Promise<Playable> {
   const { given, folder, pool, terminal } = playing;
   const set = given.list('set');
-  const loaded = await scenarioOf(target, set);
+  const loaded = await scenarioOf(target, set, playing);
   const sought = async () => (expectsFailure(loaded) ? findFailingSeed(loaded, { pool }) : undefined);
   const seed = checkSeed(given.text('seed')) ?? (await sought()) ?? loaded.scenario.seeds[0] ?? '1';
   const isModule = await isProtocolModule(loaded.file);
@@ -211,12 +211,12 @@ function playedRun(loaded: Loaded, seed: string, replay: string, pool: JobRunner
 
 const protocolName = (target: string): string => spelledAsKnown(target, catalogue.protocols.keys());
 
-async function scenarioOf(target: string, set: readonly string[]): Promise<Loaded> {
+async function scenarioOf(target: string, set: readonly string[], context: CommandContext): Promise<Loaded> {
   // Most protocols are called like the folder of their scenarios.
   const isFile = (await stat(target).catch(() => undefined))?.isFile() === true;
   if (!(isFile ? await isProtocolModule(target) : catalogue.protocols.has(protocolName(target)))) {
     await rejectMisnamed(target);
-    return oneScenario(target, set, 'played');
+    return oneScenario(context.plugins, target, set, 'played');
   }
   const loading = await (isFile ? playgroundOfModule(target, set) : playgroundOf(protocolName(target), set));
   if (!loading.ok) throw badScenarios(loading.problems);

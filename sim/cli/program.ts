@@ -7,8 +7,14 @@ import { version } from '../platform/installation.ts';
 import { badScenarios, UsageError } from '../platform/usage-error.ts';
 import { ModuleError } from '../sandbox/modules/module-error.ts';
 import { MissingPackageError } from '../sandbox/modules/optional-packages.ts';
-import { type Command, type CommandContext, type CommandTable, ParsedArgs } from './command.ts';
-import { commands } from './commands.ts';
+import {
+  type Command,
+  type CommandContext,
+  type CommandPlugin,
+  type CommandTable,
+  ParsedArgs,
+} from './command.ts';
+import { commandsWith } from './commands.ts';
 import { type ExitCode, exitCodes, exitCodesHelp, worst } from './exit.ts';
 import { sayInternalError } from './internal-error.ts';
 import { explainRejection, type Reached } from './rejection.ts';
@@ -50,7 +56,7 @@ const helpColumnsDefault = 80;
 const echoMs = 500;
 
 /** Runs the command line in this process, and ends the process. */
-export async function main(argv: readonly string[]): Promise<void> {
+export async function main(argv: readonly string[], plugins: readonly CommandPlugin[]): Promise<void> {
   const terminal = openTerminal();
   showBuilds(terminal);
   const interruption = new AbortController();
@@ -62,7 +68,7 @@ export async function main(argv: readonly string[]): Promise<void> {
   };
   process.on('SIGINT', interrupt).on('SIGTERM', interrupt);
   process.on('uncaughtException', (error) => process.exit(reportError(error, argv, terminal)));
-  process.exitCode = await program(argv, { terminal, signal: interruption.signal });
+  process.exitCode = await program(argv, { terminal, plugins, signal: interruption.signal });
   const isWritten = await terminal.flush();
   // A timer left behind by a user's module would keep the process alive. A script must not take missing results for a pass.
   process.exit(process.exitCode || (isWritten ? exitCodes.ok : exitCodes.usage));
@@ -86,6 +92,7 @@ export async function program(argv: readonly string[], context: CommandContext):
 
 async function dispatch(argv: readonly string[], context: CommandContext): Promise<ExitCode> {
   const { terminal } = context;
+  const commands = commandsWith(context.plugins);
   let reached: Reached = { path: [], commands };
   let suggestions: readonly string[] = [];
   let code: ExitCode = exitCodes.ok;
@@ -154,7 +161,7 @@ async function dispatch(argv: readonly string[], context: CommandContext): Promi
   } catch (error) {
     // After an asynchronous builder, errors of the parser itself bypass `fail`. Both kinds have this name.
     const isRejection = error instanceof Error && error.name === 'YError';
-    throw isRejection ? await explainRejection(error.message, reached, argv) : error;
+    throw isRejection ? await explainRejection(error.message, reached, argv, commands) : error;
   }
   if (output !== '') terminal.printText(output.replace(/^[A-Z][a-z ]+:$/gm, terminal.palette.strong));
   return code;

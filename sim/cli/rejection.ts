@@ -4,7 +4,6 @@ import { distances, nameDistance } from '../check/names/nearest.ts';
 import { UsageError } from '../platform/usage-error.ts';
 import { near, quoted, shellWord } from './arguments.ts';
 import { type Command, type CommandTable, missingValue } from './command.ts';
-import { commands } from './commands.ts';
 
 /** How far yargs has come: to a command, or only to a table of commands. */
 export interface Reached {
@@ -19,9 +18,10 @@ export async function explainRejection(
   message: string,
   { path, commands, command }: Reached,
   argv: readonly string[],
+  all: CommandTable,
 ): Promise<UsageError> {
   const name = ['skerry', ...path].join(' ');
-  if (command === undefined) return noCommand(name, commands ?? {}, argv[path.length]);
+  if (command === undefined) return noCommand(name, commands ?? {}, argv[path.length], all);
   const { options } = command;
   const long = (key: string) => Object.keys(options).find((option) => options[option]?.short === key) ?? key;
 
@@ -71,7 +71,12 @@ async function optionHint(word: string, { options }: Command): Promise<string | 
     : near(word, shown, '--');
 }
 
-function noCommand(name: string, table: CommandTable, word: string | undefined): UsageError {
+function noCommand(
+  name: string,
+  table: CommandTable,
+  word: string | undefined,
+  all: CommandTable,
+): UsageError {
   const names = Object.keys(table);
   const help = `${name} --help explains them.`;
   if (word === undefined || word.startsWith('-')) {
@@ -79,7 +84,7 @@ function noCommand(name: string, table: CommandTable, word: string | undefined):
   }
   if (name === 'skerry' && word === 'completion')
     return new UsageError('skerry completion takes a shell: bash, zsh or fish');
-  const [group] = Object.entries(commands).find(([, entry]) => Object.hasOwn(subcommands(entry), word)) ?? [];
+  const [group] = Object.entries(all).find(([, entry]) => Object.hasOwn(subcommands(entry), word)) ?? [];
   return new UsageError(
     `${name} has no command ${quoted(word)}`,
     // `test` is also a command of maelstrom, but few who type it mean that.

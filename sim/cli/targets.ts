@@ -9,6 +9,7 @@ import type { Problem } from '../engine/index.ts';
 import { joinPath } from '../platform/paths.ts';
 import { badScenarios, UsageError } from '../platform/usage-error.ts';
 import { type Loaded, loadScenario } from '../sweep/load/load.ts';
+import type { Plugins } from '../sweep/load/plugins.ts';
 import { builtInScenarios, defaultScenario, findScenarios } from '../sweep/load/scenario-files.ts';
 import { ScenarioNames } from '../sweep/load/scenario-names.ts';
 import { forgottenOption } from './arguments.ts';
@@ -26,13 +27,14 @@ export const setOption = {
  * @throws UsageError with all problems of all files: nothing runs unless all are valid
  */
 export async function loadScenarios(
+  plugins: Plugins,
   targets: readonly string[],
   options: { readonly set?: readonly string[] } = {},
 ): Promise<Loaded[]> {
   const loaded: Loaded[] = [];
   const problems: Problem[] = [];
   for (const file of await scenarioFiles(targets)) {
-    const loading = await loadScenario(file, options);
+    const loading = await loadScenario(plugins, file, options);
     if (loading.ok) loaded.push(loading.loaded);
     else problems.push(...loading.problems);
   }
@@ -44,8 +46,13 @@ export async function loadScenarios(
  * Loads a single scenario.
  * @param verb for the error message: `replayed`
  */
-export async function oneScenario(target: string, set: readonly string[], verb: string): Promise<Loaded> {
-  const scenarios = await loadScenarios([target], { set });
+export async function oneScenario(
+  plugins: Plugins,
+  target: string,
+  set: readonly string[],
+  verb: string,
+): Promise<Loaded> {
+  const scenarios = await loadScenarios(plugins, [target], { set });
   const [loaded] = scenarios;
   if (loaded !== undefined && scenarios.length === 1) return loaded;
   const names = scenarios.map(({ file }) => file).join(', ');

@@ -9,6 +9,9 @@ export const runsFromSource: boolean = import.meta.url.endsWith('.ts');
 /** The folder of package.json. */
 export const packageRoot = new URL(runsFromSource ? '../../' : '../', import.meta.url);
 
+/** The folder of the entry points, from which workers start. */
+export const entryFolder = new URL(runsFromSource ? 'sim/' : 'dist/', packageRoot);
+
 /** A file or folder of the package as messages name it: relative to the working directory, if it can be reached from there. */
 export function shippedPath(name: string): string {
   const installed = `node_modules/skerry/${name}`;

@@ -11,7 +11,7 @@ import { callingThread } from '../sweep/runner/perform.ts';
 import { identifyTest, showTrace, testCommand } from './commands.ts';
 import { type DrawnValues, Draws, isArbitrary } from './draws.ts';
 import { type InputOptions, ScenarioError, type ScenarioValue } from './input.ts';
-import type { TestLocation } from './location.ts';
+import type { TestCall } from './location.ts';
 import { endsProperty, PropertyRuns } from './property-runs.ts';
 import { runTest, type TestKind, type TestOptions, type TestResult } from './run-test.ts';
 import { seedInFocus, seedsFor } from './seeds.ts';
@@ -49,13 +49,13 @@ export interface Generated {
 }
 
 export class GeneratedScenarios {
-  readonly #location: TestLocation;
+  readonly #location: TestCall;
   readonly #written: unknown;
   readonly #options: AssertOptions;
   /** If the next scenario is the same, it is not loaded and measured again. */
   #previous: { readonly value: unknown; readonly loaded: Loaded } | undefined;
 
-  constructor(location: TestLocation, written: unknown, options: AssertOptions) {
+  constructor(location: TestCall, written: unknown, options: AssertOptions) {
     [this.#location, this.#written, this.#options] = [location, written, options];
   }
 

@@ -20,12 +20,12 @@ import { readValue } from '../engine/scenario/notation/source.ts';
 import { problemLines } from '../engine/scenario/problem.ts';
 import { masked } from '../programs/secrets/secrets.ts';
 import { ModuleError } from '../sandbox/modules/module-error.ts';
-import { loadCatalogue, type Resolved } from '../sweep/load/catalogue.ts';
+import { builtInCatalogue, loadCatalogue, type Resolved } from '../sweep/load/catalogue.ts';
 import type { ScenarioExtension } from '../sweep/load/define-scenario.ts';
 import { withBases } from '../sweep/load/drafts.ts';
 import { withEngineOverride } from '../sweep/load/engine-override.ts';
 import { createLoaded, type Loaded, loadScenario } from '../sweep/load/load.ts';
-import { withPlugins } from '../sweep/load/plugins.ts';
+import { type Plugins, withPlugins } from '../sweep/load/plugins.ts';
 
 /** One operation of a client, as a scenario file writes it. */
 export interface ScriptLine {
@@ -116,6 +116,7 @@ export function asScenarioError(error: unknown): never {
  * @throws ScenarioError the scenario is invalid
  */
 export async function loadInput(
+  plugins: Plugins,
   given: string | ScenarioValue,
   options: InputOptions,
   replacement?: Catalogue,
@@ -132,7 +133,7 @@ export async function loadInput(
       const hint = `pass { extends: ${JSON.stringify(given)} } instead of the file's name, and name your ${unusable} in that object`;
       throw new ScenarioError([{ file: given, code: 'unsupported', message, hint }]);
     }
-    const loading = await loadScenario(given, { set });
+    const loading = await loadScenario(plugins, given, { set });
     if (!loading.ok) throw new ScenarioError(loading.problems);
     return { loaded: loading.loaded, file: given };
   }
@@ -151,7 +152,7 @@ export async function loadInput(
   const checks = [...new Set([...(options.checks ?? []), ...values])];
   const isOwn = typeof protocol === 'object' || workloads.length + checks.length + models.length > 0;
   const draft = await withBases(readValue(value, name), '.');
-  const catalogue = replacement ?? (await loadCatalogue({})).catalogue;
+  const catalogue = replacement ?? (await builtInCatalogue());
   // Built-in protocols keep no state in their modules.
   const sharing = typeof protocol === 'object' &&
     !catalogue.builtInProtocols.has(protocol) && { sharesVariables: protocol };
@@ -159,8 +160,8 @@ export async function loadInput(
   const resolved = extended(
     name,
     typeof protocol === 'object' || replacement
-      ? { catalogue: await withPlugins(catalogue, programsOf(draft, catalogue, assignments)) }
-      : await loadCatalogue(programsOf(draft, catalogue, assignments)).catch(asScenarioError),
+      ? { catalogue: await withPlugins(plugins, catalogue, programsOf(draft, catalogue, assignments)) }
+      : await loadCatalogue(plugins, programsOf(draft, catalogue, assignments)).catch(asScenarioError),
     protocol,
     { workloads, checks, models },
   );
@@ -171,7 +172,7 @@ export async function loadInput(
     const first = parsed.problems.filter(({ path }) => path === 'protocol');
     throw new ScenarioError(first.length > 0 ? first : parsed.problems.map(withValueHint));
   }
-  const loaded = await createLoaded(name, resolve('scenario'), parsed.scenario, resolved);
+  const loaded = await createLoaded(plugins, name, resolve('scenario'), parsed.scenario, resolved);
   return {
     loaded: {
       ...loaded,

@@ -1,8 +1,15 @@
 /** Finds the test that has called skerry. */
+
 import { isInPackage } from '../platform/paths.ts';
 import { framesOf, stackHere, whereIn } from '../sandbox/guards/nondeterminism.ts';
+import type { Plugins } from '../sweep/load/plugins.ts';
 
 /** The location of a test. */
+/** A call from a test, with the plug-ins that its entry point has handed down. */
+export interface TestCall extends TestLocation {
+  readonly plugins: Plugins;
+}
+
 export interface TestLocation {
   /** The file of the test, relative to the working directory if it is inside. */
   readonly file?: string;

@@ -21,7 +21,7 @@ import {
 import { type AssertOptions, checkAt } from './check.ts';
 import { type MatcherResult, matcherResult } from './exits.ts';
 import type { ScenarioValue } from './input.ts';
-import type { TestLocation } from './location.ts';
+import type { TestCall } from './location.ts';
 import type { TestResult } from './run-test.ts';
 
 /**
@@ -66,7 +66,7 @@ const operationLines = ({ about: { operations = [] } }: Violation): string[] =>
  * @throws TypeError there is no such check
  */
 export function matchHolds(
-  location: TestLocation,
+  location: TestCall,
   received: unknown,
   check: string | undefined,
   options: AssertOptions,
@@ -130,7 +130,7 @@ function verdictOf(outcome: Outcome, check: string | undefined): Verdict {
 
 /** Whether every run of a scenario is deterministic. */
 export async function matchDeterministic(
-  location: TestLocation,
+  location: TestCall,
   received: unknown,
   options: AssertOptions,
 ): Promise<MatcherResult> {

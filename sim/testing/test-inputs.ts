@@ -8,20 +8,20 @@ import type { Catalogue } from '../engine/index.ts';
 import type { Loaded } from '../sweep/load/load.ts';
 import { type Input, type InputOptions, loadInput, ScenarioError, type ScenarioValue } from './input.ts';
 import { inputsVariable, listOf, readInputs } from './input-lists.ts';
-import type { TestLocation } from './location.ts';
+import type { TestCall } from './location.ts';
 
 /**
  * Loads a scenario, and notes its files as inputs of the test. If it is invalid, those are the files with the problems.
  * @throws ScenarioError
  */
 export async function loadForTest(
-  { file: caller }: TestLocation,
+  { file: caller, plugins }: TestCall,
   given: string | ScenarioValue,
   options: InputOptions,
   replacement?: Catalogue,
 ): Promise<Input> {
   try {
-    const input = await loadInput(given, options, replacement);
+    const input = await loadInput(plugins, given, options, replacement);
     recordInputs(caller, () => filesOf(input.loaded));
     return input;
   } catch (error) {

@@ -16,7 +16,8 @@ import { seedsBetween } from '../../sim/engine/search/seeds.ts';
 import { holdGuards } from '../../sim/sandbox/guards/guards.ts';
 import { runGuarded } from '../../sim/sandbox/harness/guarded.ts';
 import { tuneCollector } from '../../sim/sandbox/threads/collector.ts';
-import { type Loaded, loadScenario } from '../../sim/sweep/load/load.ts';
+import type { Loaded } from '../../sim/sweep/load/load.ts';
+import { loadScenario } from '../load.ts';
 
 const folder = 'test/bench/protocols';
 /** Each search begins so many seeds after the one before, which is more than any of them runs. */

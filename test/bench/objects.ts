@@ -17,7 +17,7 @@ import { lateCopy } from '../testing/simulate/subjects.ts';
 async function withSimulate(isFaulty: boolean): Promise<boolean> {
   const folder = mkdtempSync(join(tmpdir(), 'skerry-bench-'));
   const test = { ...currentTest({}), file: join(folder, 'store.test.ts') };
-  const parts = await prepare({}, test, {}, lateCopy.body(isFaulty));
+  const parts = await prepare({ plugins: [] }, test, {}, lateCopy.body(isFaulty));
   const hasPassed = await new SimulatedTest(parts).run().then(
     () => true,
     () => false,

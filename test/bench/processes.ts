@@ -10,7 +10,7 @@ import type { Host } from '../../protocols/host.ts';
 import type { ProcessHost } from '../../sim/engine/world/programs/process-host.ts';
 import { loadProgram } from '../../sim/programs/process/process.ts';
 import { runGuarded } from '../../sim/sandbox/harness/guarded.ts';
-import { loadScenario } from '../../sim/sweep/load/load.ts';
+import { loadScenario } from '../load.ts';
 import { runFor } from './worlds.ts';
 
 const surroundings = { argv: ['/program.js'], env: {} };

@@ -1,14 +1,18 @@
 /** yargs has habits that would change what a user typed. None of them may show. */
+
 import { afterEach, expect, test, vi } from 'vitest';
 import type { ParsedArgs } from '../../sim/cli/command.ts';
-import { commands } from '../../sim/cli/commands.ts';
+import { commandsWith } from '../../sim/cli/commands.ts';
 import { run } from '../../sim/cli/run/run.ts';
+import { plugins } from '../../sim/plugins.ts';
 import { skerryHere } from './skerry.ts';
 
 afterEach(() => {
   vi.restoreAllMocks();
   vi.unstubAllEnvs();
 });
+
+const commands = commandsWith(plugins);
 
 /** What `skerry run` receives. */
 async function parsed(...words: readonly string[]): Promise<ParsedArgs> {

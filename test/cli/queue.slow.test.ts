@@ -7,11 +7,11 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { Queue } from 'bullmq';
 import { assert, beforeAll, describe, expect, onTestFinished, test, vi } from 'vitest';
-import { loadScenario } from '../../sim/sweep/load/load.ts';
 import type { JobResult } from '../../sim/sweep/runner/job-data.ts';
 import { QueueRunner } from '../../sim/sweep/runner/queue/sender.ts';
 import { workForQueue } from '../../sim/sweep/runner/queue/worker.ts';
 import { WorkerPool } from '../../sim/sweep/runner/worker-pool.ts';
+import { loadScenario } from '../load.ts';
 import { isRelease } from '../release.ts';
 import { hasRedis, port, startRedis, timelessReport, url } from './queue.ts';
 import { readOnlyStore, scenario, workplace } from './skerry.ts';
@@ -82,7 +82,13 @@ describe.skipIf(!hasRedis)('a queue (skipped without redis-server)', { timeout: 
       batch.onStopped!(partial);
       return 'aborted';
     });
-    const working = workForQueue(url, { jobs: 1, signal: closing.signal, onTask() {}, onFailure() {} });
+    const working = workForQueue(url, {
+      plugins: [],
+      jobs: 1,
+      signal: closing.signal,
+      onTask() {},
+      onFailure() {},
+    });
     const runner = await QueueRunner.open(url, () => {});
     onTestFinished(async () => {
       run.mockRestore();
@@ -113,7 +119,13 @@ describe.skipIf(!hasRedis)('a queue (skipped without redis-server)', { timeout: 
       });
       const [closing, onResult, failures] = [new AbortController(), vi.fn(), [] as number[]];
       const onFailure = (_: unknown, count: number) => void failures.push(count);
-      const working = workForQueue(url, { jobs: 1, signal: closing.signal, onTask() {}, onFailure });
+      const working = workForQueue(url, {
+        plugins: [],
+        jobs: 1,
+        signal: closing.signal,
+        onTask() {},
+        onFailure,
+      });
       const runner = await QueueRunner.open(url, () => {});
       const end = await runner
         .run(loading.loaded, { jobs: [{ seed: '1' }], workers: 1, onResult })
@@ -154,7 +166,13 @@ describe.skipIf(!hasRedis)('a queue (skipped without redis-server)', { timeout: 
         vi.spyOn(Queue.prototype, 'add').mockRejectedValue(new Error('too large'));
         const run = skerry('run', ...files, '--seeds', '1', '--queue', url);
         const closing = new AbortController();
-        const working = workForQueue(url, { jobs: 1, signal: closing.signal, onTask() {}, onFailure() {} });
+        const working = workForQueue(url, {
+          plugins: [],
+          jobs: 1,
+          signal: closing.signal,
+          onTask() {},
+          onFailure() {},
+        });
         const { code, error } = await run;
         closing.abort();
         await working;

@@ -1,4 +1,5 @@
 /** Runs skerry's commands in a temporary folder: in this process, or as the built program. */
+
 import { type ChildProcess, spawn } from 'node:child_process';
 import { existsSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -9,6 +10,7 @@ import { afterAll, beforeAll } from 'vitest';
 import type { JsonReport } from '../../reports/formats/json.ts';
 import { program } from '../../sim/cli/program.ts';
 import { openTerminal } from '../../sim/cli/terminal/terminal.ts';
+import { plugins } from '../../sim/plugins.ts';
 import type { JobRunner, WorkerPool } from '../../sim/sweep/runner/worker-pool.ts';
 import { v8Flags } from '../v8-flags.ts';
 
@@ -159,7 +161,7 @@ async function runHere(
       },
     });
   const terminal = openTerminal({ stdout: stream('stdout'), stderr: stream('stderr') });
-  const code = await program(words, { terminal, signal, pool: builtWorkers, effort });
+  const code = await program(words, { terminal, plugins, signal, pool: builtWorkers, effort });
   return { code, out: texts.stdout, error: withoutProgress(texts.stderr) };
 }
 

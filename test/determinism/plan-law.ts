@@ -7,7 +7,7 @@ import { rotations } from '../../sim/engine/search/strategies/index.ts';
 import type { ScenarioValue } from '../../sim/main.ts';
 import { runGuarded } from '../../sim/sandbox/harness/guarded.ts';
 import type { Loaded } from '../../sim/sweep/load/load.ts';
-import { loadInput } from '../../sim/testing/input.ts';
+import { loadInput } from '../load.ts';
 import { isRelease } from '../release.ts';
 
 const strategies = [...new Set([...rotations.longRuns, ...rotations.shortRuns])];

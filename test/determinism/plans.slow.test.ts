@@ -14,7 +14,7 @@ import { firstDifference, planOf } from '../../sim/engine/run/plan.ts';
 import { calledFunctions } from '../../sim/engine/scenario/called-functions.ts';
 import { faultKinds, faultPages } from '../../sim/engine/scenario/faults/kinds.ts';
 import { runGuarded } from '../../sim/sandbox/harness/guarded.ts';
-import { loadScenario } from '../../sim/sweep/load/load.ts';
+import { loadScenario } from '../load.ts';
 import { isRelease, repetitions } from '../release.ts';
 import { expectLaw, loaded, seedsOfStrategies } from './plan-law.ts';
 import { root } from './runs.ts';

@@ -4,7 +4,8 @@ import { catalogue } from '../../scenarios/catalogue.ts';
 import type { RunOptions, Scenario, TraceEventOf } from '../../sim/engine/index.ts';
 import { type Outcome, simulate } from '../../sim/engine/index.ts';
 import { makePump } from '../../sim/sandbox/guards/pump.ts';
-import { type Loaded, loadScenario } from '../../sim/sweep/load/load.ts';
+import type { Loaded } from '../../sim/sweep/load/load.ts';
+import { loadScenario } from '../load.ts';
 
 export const root = fileURLToPath(new URL('../../', import.meta.url));
 

@@ -15,8 +15,8 @@ import { hasOnlyWarnings } from '../../sim/engine/search/sweep.ts';
 import { starterContracts } from '../../sim/init/protocol/contract-starter.ts';
 import { makePump } from '../../sim/sandbox/guards/pump.ts';
 import type { Loaded } from '../../sim/sweep/load/load.ts';
-import { loadInput } from '../../sim/testing/input.ts';
 import { workplace } from '../cli/skerry.ts';
+import { loadInput } from '../load.ts';
 import { isRelease, repetitions } from '../release.ts';
 import { Cheater, type Cheating, cheatingsOf, methodsByContract } from './cheats.ts';
 

@@ -4,7 +4,7 @@ import { describe, expect, test } from 'vitest';
 import type { ScenarioValue } from '../../sim/main.ts';
 import { callingThread } from '../../sim/sweep/runner/perform.ts';
 import { tryWorkload } from '../../sim/sweep/runner/trial.ts';
-import { loadInput } from '../../sim/testing/input.ts';
+import { loadInput } from '../load.ts';
 import { onceUnlessRelease } from '../release.ts';
 import { check } from '../results.ts';
 

@@ -2,7 +2,7 @@
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { runGuarded } from '../../sim/sandbox/harness/guarded.ts';
-import { loadInput } from '../../sim/testing/input.ts';
+import { loadInput } from '../load.ts';
 import { projectOf } from '../programs/process/projects.ts';
 
 /** A program sends itself one request after 2.9 s, which gets this handler. Clients are always answered. */

@@ -9,8 +9,8 @@ import { embeddedEngine } from '../../sim/programs/databases/embedded/engine.ts'
 import { ImageBuilder } from '../../sim/programs/databases/init.ts';
 import { kinds } from '../../sim/programs/databases/kinds.ts';
 import { Standalone } from '../../sim/programs/databases/standalone.ts';
-import { loadScenario } from '../../sim/sweep/load/load.ts';
 import { main } from '../cli/skerry.ts';
+import { loadScenario } from '../load.ts';
 import { check } from '../results.ts';
 import { hasPackages, inPackages, withoutPackages } from './installed.ts';
 

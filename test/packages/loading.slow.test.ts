@@ -2,7 +2,7 @@
 import { describe, expect, test } from 'vitest';
 import { runFully } from '../../sim/sweep/runner/one-run.ts';
 import { callingThread } from '../../sim/sweep/runner/perform.ts';
-import { loadInput } from '../../sim/testing/input.ts';
+import { loadInput } from '../load.ts';
 import { printedBy } from '../programs/process/projects.ts';
 import { assertBody } from '../results.ts';
 import { hasPackages, inPackages, withoutPackages } from './installed.ts';

@@ -7,8 +7,8 @@ import { writeScenario } from '../../sim/engine/scenario/notation/write.ts';
 import { shrink } from '../../sim/engine/search/shrink/shrink.ts';
 import type { ScenarioValue } from '../../sim/main.ts';
 import { runGuarded } from '../../sim/sandbox/harness/guarded.ts';
-import { loadInput } from '../../sim/testing/input.ts';
 import type { ScenarioSim } from '../../sim/testing/simulate/types.ts';
+import { loadInput } from '../load.ts';
 import { assertBody, type BodyOptions } from '../results.ts';
 import { projectOf } from './process/projects.ts';
 

@@ -1,6 +1,6 @@
 /** What the matchers of `skerry/vitest` say if they cannot judge, or if the result is not the expected one. */
 import { expect, test } from 'vitest';
-import '../../sim/testing/vitest.ts';
+import '../../sim/vitest.ts';
 
 const events = [
   { process: 0, type: 'invoke', f: 'put', key: 'x', value: 1 },

@@ -5,9 +5,9 @@ import type { Protocol } from '../../protocols/protocol.ts';
 import { catalogue } from '../../scenarios/catalogue.ts';
 import { type Check, parseScenario } from '../../sim/engine/index.ts';
 import { protocolsOf } from '../../sim/engine/scenario/machines/spec.ts';
-import { loadScenario } from '../../sim/sweep/load/load.ts';
 import { builtInScenarios } from '../../sim/sweep/load/scenario-files.ts';
 import { play, seconds } from '../engine/world/fixture.ts';
+import { loadScenario } from '../load.ts';
 import { serversOf } from '../protocols/lab.ts';
 
 const checks = [...catalogue.checks.values()];

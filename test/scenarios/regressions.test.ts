@@ -7,9 +7,10 @@ import { catalogue } from '../../scenarios/catalogue.ts';
 import { type Protocol, simulate } from '../../sim/engine/index.ts';
 import { systemName } from '../../sim/engine/scenario/machines/spec.ts';
 import { makePump } from '../../sim/sandbox/guards/pump.ts';
-import { type Loaded, loadScenario } from '../../sim/sweep/load/load.ts';
+import type { Loaded } from '../../sim/sweep/load/load.ts';
 import { findScenarios } from '../../sim/sweep/load/scenario-files.ts';
 import { logged } from '../determinism/runs.ts';
+import { loadScenario } from '../load.ts';
 
 const folder = fileURLToPath(new URL('../../scenarios/regressions', import.meta.url));
 const { files } = await findScenarios([folder]);

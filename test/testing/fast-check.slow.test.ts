@@ -2,9 +2,10 @@
 import * as fc from 'fast-check';
 import { describe, expect, onTestFinished, test, vi } from 'vitest';
 import { catalogue } from '../../scenarios/catalogue.ts';
+import { assertHolds } from '../../sim/assert-holds.ts';
 import { readScenario } from '../../sim/engine/index.ts';
 import { readFailure } from '../../sim/sweep/findings/failure-file.ts';
-import { type AssertOptions, assertHolds, type SimulationError } from '../../sim/testing/check.ts';
+import type { AssertOptions, SimulationError } from '../../sim/testing/check.ts';
 import { type FaultLine, faultSchedule, topology, workload } from '../../sim/testing/fast-check.ts';
 import { checkProperty } from '../check-property.ts';
 import { check } from '../results.ts';

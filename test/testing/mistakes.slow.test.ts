@@ -2,10 +2,10 @@
 import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import type { Host } from '../../protocols/host.ts';
-import { assertHolds } from '../../sim/testing/check.ts';
+import { assertHolds } from '../../sim/assert-holds.ts';
+import { simulate } from '../../sim/sim.ts';
 import { faultSchedule, topology, workload } from '../../sim/testing/fast-check.ts';
 import { matchLinearizable } from '../../sim/testing/matchers.ts';
-import { simulate } from '../../sim/testing/simulate/simulate.ts';
 import { check, checkBody } from '../results.ts';
 
 const raft = { protocol: 'raft' };

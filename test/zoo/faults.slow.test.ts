@@ -3,7 +3,7 @@
 import { describe, expect, test } from 'vitest';
 import { faultKinds, type Scenario } from '../../sim/engine/index.ts';
 import { withoutOpenSettings } from '../../sim/engine/scenario/open.ts';
-import { loadFromValue } from '../../sim/sweep/load/load.ts';
+import { loadFromValue } from '../load.ts';
 import { repetitions } from '../release.ts';
 import { pinnedRun } from './pins.ts';
 import { judged, loadedIn, seedsOf, seedsTo, sweepOver } from './zoo.ts';

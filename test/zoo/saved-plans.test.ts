@@ -3,8 +3,8 @@ import { expect, test } from 'vitest';
 import { stepText } from '../../reports/words/counterexample.ts';
 import { buildCounterexample } from '../../sim/engine/index.ts';
 import { runGuarded } from '../../sim/sandbox/harness/guarded.ts';
-import { loadScenario } from '../../sim/sweep/load/load.ts';
 import { root } from '../determinism/runs.ts';
+import { loadScenario } from '../load.ts';
 
 test.each([
   [

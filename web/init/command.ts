@@ -2,9 +2,8 @@
 
 import { realpathSync } from 'node:fs';
 import { parse, resolve, sep } from 'node:path';
-import type { CommandContext } from '../../sim/cli/command.ts';
+import type { CommandContext, InitRequest } from '../../sim/cli/command.ts';
 import type { ExitCode } from '../../sim/cli/exit.ts';
-import type { InitRequest } from '../../sim/cli/plugins.ts';
 import { type ApplicationProject, projectToWatch, readProject } from '../../sim/init/reading/project.ts';
 import {
   asRelative,

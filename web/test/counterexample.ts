@@ -5,7 +5,7 @@ import { buildCounterexample } from '../../sim/engine/explain/counterexample.ts'
 import { explainerOf } from '../../sim/engine/explain/plugin.ts';
 import type { CounterexampleOptions } from '../../sim/engine/explain/scene.ts';
 import type { Outcome } from '../../sim/engine/index.ts';
-import { withPlugins } from '../../sim/sweep/load/plugins.ts';
+import { withPlugins } from '../../test/load.ts';
 
 const explainer = explainerOf(await withPlugins(catalogue));
 

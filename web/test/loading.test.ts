@@ -4,8 +4,7 @@ import { expect, test } from 'vitest';
 import { catalogue } from '../../scenarios/catalogue.ts';
 import { parseDraft, programsOf } from '../../sim/engine/index.ts';
 import { readValue } from '../../sim/engine/scenario/notation/source.ts';
-import { loadScenario } from '../../sim/sweep/load/load.ts';
-import { withPlugins } from '../../sim/sweep/load/plugins.ts';
+import { loadScenario, withPlugins } from '../../test/load.ts';
 
 const requests = { a: 'GET http://api/' };
 const draftOf = (keys: object) =>

@@ -1,4 +1,5 @@
 /** Turns a scenario and the arguments of `skerry try` into a workload. The scenario needs nothing but its machines. */
+
 import { existsSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { hintFor } from '../../sim/check/names/nearest.ts';
@@ -14,6 +15,7 @@ import { textIn } from '../../sim/programs/commands/files.ts';
 import { readDraft, withBases, writtenBases } from '../../sim/sweep/load/drafts.ts';
 import { type Loaded, loadScenario } from '../../sim/sweep/load/load.ts';
 import { learntFileOf } from '../../sim/sweep/load/scenario-files.ts';
+import { loadable } from '../loadable.ts';
 
 export interface TryPlan {
   readonly loaded: Loaded;
@@ -78,7 +80,7 @@ export async function planTry(file: string, requests: readonly string[]): Promis
     ...root,
     workload: { ...standIns, ...workload, model: 'self' },
   };
-  const loading = await loadScenario(file, { draft });
+  const loading = await loadScenario([loadable], file, { draft });
   if (!loading.ok) throw badScenarios(loading.problems);
   const spec = loading.loaded.scenario.workload;
   const { target, run: _, ...given }: RequestSettings = spec.settings ?? {};

@@ -65,7 +65,7 @@ type Swept = Trial & { readonly outcomes: readonly Outcome[] };
 
 async function compareCommand(given: ParsedArgs, context: CommandContext): Promise<ExitCode> {
   const { terminal } = context;
-  const subjects = await subjectsOf(given);
+  const subjects = await subjectsOf(given, context);
   const trials = subjects.flatMap((subject) =>
     byFault(subject.loaded.scenario).map((variant) => ({ ...variant, subject })),
   );
@@ -146,7 +146,7 @@ function meaningsOf(given: ParsedArgs, subjects: readonly Subject[]): Readonly<R
  * One subject for each scenario and combination of values. A protocol need not offer every value, as long as another
  * protocol does.
  */
-async function subjectsOf(given: ParsedArgs): Promise<readonly Subject[]> {
+async function subjectsOf(given: ParsedArgs, context: CommandContext): Promise<readonly Subject[]> {
   const combinations = given.list('by').reduce<readonly (readonly string[])[]>(
     (shorter, text) => {
       const [, key, values] = /^([^=]+)=(.+)$/.exec(text) ?? [];
@@ -168,7 +168,9 @@ async function subjectsOf(given: ParsedArgs): Promise<readonly Subject[]> {
   for (const settings of combinations) {
     let scenarios: readonly Loaded[];
     try {
-      scenarios = await loadScenarios(given.positional, { set: [...given.list('set'), ...settings] });
+      scenarios = await loadScenarios(context.plugins, given.positional, {
+        set: [...given.list('set'), ...settings],
+      });
     } catch (error) {
       leftOut.push({ settings, error });
       continue;

@@ -70,7 +70,7 @@ async function mutateCommand(given: ParsedArgs, context: CommandContext): Promis
   const mutantBudgetMs = milliseconds('budget mutant', given.text('budget mutant'));
   const { terminal, signal } = context;
   const groups = new Map<string, Loaded[]>();
-  for (const loaded of await loadScenarios(given.positional, { set: given.list('set') })) {
+  for (const loaded of await loadScenarios(context.plugins, given.positional, { set: given.list('set') })) {
     const { module, file, scenario } = loaded;
     if (!(unnamed in scenario.machines))
       throw new UsageError(`${file}: bugs are planted only in protocols, not in the programs of machines`);

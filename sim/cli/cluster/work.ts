@@ -28,13 +28,17 @@ refuses work if its copy of the program differs. Workers can join or leave at an
   run: workCommand,
 };
 
-async function workCommand(given: ParsedArgs, { terminal, signal }: CommandContext): Promise<ExitCode> {
+async function workCommand(
+  given: ParsedArgs,
+  { terminal, signal, plugins }: CommandContext,
+): Promise<ExitCode> {
   given.atMost(1);
   const url = queueUrl(given.positional[0] ?? '', 'skerry cluster work');
   const jobs = jobCount(given.text('jobs'));
   let sweep: string | undefined;
   terminal.say(`waiting for work, ${counted(jobs, 'run')} at a time; stop with Ctrl-C`);
   const refusal = await workForQueue(url, {
+    plugins,
     jobs,
     signal,
     onTask: (task) => {

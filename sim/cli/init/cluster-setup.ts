@@ -24,7 +24,6 @@ import { defaultScenario } from '../../sweep/load/scenario-files.ts';
 import { tryWorkload } from '../../sweep/runner/trial.ts';
 import type { CommandContext } from '../command.ts';
 import { type ExitCode, exitCodes } from '../exit.ts';
-import { commandPlugins } from '../plugins.ts';
 import { whileShowing } from './activity.ts';
 import { type ClientSubject, ClusterFiles, callsFileOf } from './cluster-files.ts';
 import type { TrialReport, WorkloadResult } from './trial-report.ts';
@@ -39,8 +38,6 @@ export interface ClusterPlace {
 
 /** The trial of a finished scenario gets as much work as the whole search for its requests. */
 const trialEventsMax = 120_000;
-
-export const fallbackModel = commandPlugins.map((plugin) => plugin.fallbackModel)[0];
 
 /** What the README suggests that the project is. */
 export const seemsToBe = {
@@ -86,6 +83,11 @@ export class ClusterSetup {
     this.search = search;
     this.report = report;
     this.files = new ClusterFiles(place.folder, place.file);
+  }
+
+  /** What a plug-in offers for a cluster that fits none of the workloads. */
+  get fallbackModel(): text.FallbackModel | undefined {
+    return this.context.plugins[0]?.fallbackModel;
   }
 
   /** Shows what skerry is doing until the work is done. */
@@ -144,7 +146,7 @@ export class ClusterSetup {
 
   /** Tries the scenario as it has been written, first as `skerry run` will, and shows what happened. */
   async tryWorkload(): Promise<WorkloadResult> {
-    const loading = await loadScenario(this.place.file);
+    const loading = await loadScenario(this.context.plugins, this.place.file);
     if (!loading.ok) return this.report.workload(loading);
     const { scenario } = loading.loaded;
     const bounded = { ...scenario, limits: { ...scenario.limits, events: trialEventsMax } };

@@ -55,7 +55,11 @@ export async function initCluster(
   noteProject('.');
   const { terminal, signal } = context;
   const { deadline } = options;
-  const search = new ClusterSearch(place.file, deadline ? AbortSignal.any([signal, deadline]) : signal);
+  const search = new ClusterSearch(
+    place.file,
+    deadline ? AbortSignal.any([signal, deadline]) : signal,
+    context.plugins,
+  );
   const report = new TrialReport(terminal, prompts && terminal.palette.faint('│  '));
   const command = new ClusterInit(new ClusterSetup(place, context, search, report), { ...options, prompts });
   try {
@@ -89,7 +93,7 @@ class ClusterInit {
   async resume(): Promise<ExitCode | undefined> {
     const { file } = this.#setup.place;
     if (parseDocument(textIn(file)).errors.length > 0) {
-      const loading = await loadScenario(file);
+      const loading = await loadScenario(this.#setup.context.plugins, file);
       if (!loading.ok) throw badScenarios(loading.problems);
     }
     const workload = workloadOfCluster(textIn(file));

@@ -20,16 +20,15 @@ import { UsageError, unwritable } from '../../platform/usage-error.ts';
 import { isFolder } from '../../programs/commands/files.ts';
 import { defaultScenario } from '../../sweep/load/scenario-files.ts';
 import { milliseconds, near, quoted } from '../arguments.ts';
-import type { Command, CommandContext, ParsedArgs } from '../command.ts';
+import type { Command, CommandContext, CommandPlugin, InitRequest, ParsedArgs } from '../command.ts';
 import { type ExitCode, exitCodes } from '../exit.ts';
-import { commandPlugins, type InitRequest } from '../plugins.ts';
 import type { Terminal } from '../terminal/terminal.ts';
 import type { ClusterSigns } from './cluster.ts';
 import type { ClusterPlace } from './cluster-setup.ts';
 
 const nameDefault = 'my-protocol';
 
-export const init: Command = {
+export const initWith = (plugins: readonly CommandPlugin[]): Command => ({
   name: 'init',
   takes: '[scenario|program|name]',
   options: {
@@ -49,16 +48,16 @@ export const init: Command = {
       'skerry init',
       `${defaultScenario} for the project's cluster or application; in an empty folder, a new protocol`,
     ],
-    ...commandPlugins.flatMap(({ initHelp }) => initHelp.examples),
+    ...plugins.flatMap(({ initHelp }) => initHelp.examples),
     ['skerry init scripts/cluster.sh', `${defaultScenario} for the nodes that this script starts`],
     ['skerry init stores/ledger', 'a new protocol: ledger.yaml, ledger.ts and ledger.test.ts in stores'],
     ['skerry init checkout --from saga', 'a small saga that fulfils its contract, with a line to break'],
   ],
   details: `For a cluster, it asks how the nodes start, how clients use them and what they promise, and tries each answer in a simulation. Without a terminal, it writes its guesses into the scenario, and marks them. \
-${commandPlugins.map(({ initHelp }) => `${initHelp.details} `).join('')}\
+${plugins.map(({ initHelp }) => `${initHelp.details} `).join('')}\
 Run it again after a change: it tries what the scenario says, and only fills in what is missing.`,
   run: initCommand,
-};
+});
 
 async function initCommand(given: ParsedArgs, context: CommandContext): Promise<ExitCode> {
   const { terminal } = context;
@@ -74,7 +73,7 @@ async function initCommand(given: ParsedArgs, context: CommandContext): Promise<
     (await import('./cluster.ts')).initCluster(place, context, { needs, deadline });
   const byPlugin = async (request: InitRequest) => {
     let code: ExitCode | undefined;
-    for (const plugin of commandPlugins) code ??= await plugin.init(request, context);
+    for (const plugin of context.plugins) code ??= await plugin.init(request, context);
     return code;
   };
   /** A project that nothing recognises gets the questions for a cluster, without any guesses. */

@@ -16,7 +16,6 @@ import type { ClientSubject } from './cluster-files.ts';
 import {
   type ClusterSetup,
   durabilityOf,
-  fallbackModel,
   seemsToBe,
   subjectOfLibrary,
   subjectOfNodes,
@@ -173,7 +172,8 @@ export class Interview {
     const trial = this.#trial;
     const speaksHttp = trial !== undefined && trial.origins.length > 0;
     const types = Object.entries(text.clientTypes) as [text.ClientType, string][];
-    const other: Choice<'other'>[] = speaksHttp && fallbackModel ? [['other', 'None of these']] : [];
+    const other: Choice<'other'>[] =
+      speaksHttp && this.#setup.fallbackModel ? [['other', 'None of these']] : [];
     this.#type = await this.#prompts.choose<text.ClientType | 'other'>(
       text.questions.use,
       [...types.map(([type, about]): Choice<text.ClientType> => [type, `They ${about} (${type})`]), ...other],
@@ -231,13 +231,13 @@ export class Interview {
   }
 
   async #askForOtherRequests(earlier: readonly Success[]): Promise<ExitCode> {
-    const { model, does, misses } = fallbackModel!;
+    const { model, does, misses } = this.#setup.fallbackModel!;
     if (earlier.length === 0) this.#setup.report.aside(`model: ${model} ${does}. It cannot judge ${misses}.`);
     return this.#tryOtherRequests(await askForRequests(this.#prompts, this.#trial!.origins, earlier));
   }
 
   async #tryOtherRequests(requests: readonly Success[]): Promise<ExitCode> {
-    this.#setup.files.setWorkload(text.fallbackLines(fallbackModel!, requests, this.#settings));
+    this.#setup.files.setWorkload(text.fallbackLines(this.#setup.fallbackModel!, requests, this.#settings));
     // The checks that were assumed for an earlier answer do not fit this one.
     this.#setup.files.assumePromises(undefined, durabilityOf(this.#trial!));
     return this.#askAgain(await this.#setup.tryWorkload(), undefined, {

@@ -22,7 +22,6 @@ import type { ClientSubject } from './cluster-files.ts';
 import {
   type ClusterSetup,
   durabilityOf,
-  fallbackModel,
   seemsToBe,
   subjectOfLibrary,
   subjectOfNodes,
@@ -199,14 +198,14 @@ export class UnattendedInit {
   ): ExitCode {
     const { files, report } = this.#setup;
     if (!files.draft.textOf('workload').includes(`type: ${text.blankMark}`))
-      files.setWorkload(text.typeBlankLines(settings, fallbackModel, successes));
+      files.setWorkload(text.typeBlankLines(settings, this.#setup.fallbackModel, successes));
     this.#setup.files.assumePromises(undefined, durability);
     report.caution(
       'only you can say what clients do. These are the types of workload:',
       ...Object.entries(text.clientTypes).map(([type, about]) => `${type.padEnd(8)}  ${about}`),
-      ...(fallbackModel
+      ...(this.#setup.fallbackModel
         ? [
-            `If none fits, model: ${fallbackModel.model} ${fallbackModel.does}. It cannot judge ${fallbackModel.misses}.`,
+            `If none fits, model: ${this.#setup.fallbackModel.model} ${this.#setup.fallbackModel.does}. It cannot judge ${this.#setup.fallbackModel.misses}.`,
           ]
         : []),
     );

@@ -100,7 +100,7 @@ const scenarioEntry = ({ name, file }: BuiltInScenario): ListEntry => ({
   name,
   family: name.split('/')[0],
   about: async () => {
-    const loading = await loadScenario(file);
+    const loading = await loadScenario([], file);
     return loading.ok
       ? loading.loaded.scenario.name
       : 'invalid scenario; use skerry run --dry-run to see why';

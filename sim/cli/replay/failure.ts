@@ -38,14 +38,14 @@ import { type ShrinkCost, scenarioWords, shrinkingLine } from '../terminal/shrin
 export async function loadSubject(
   target: string,
   given: { readonly seed?: string | undefined; readonly set?: readonly string[] | undefined },
-  { pool, signal }: CommandContext,
+  { pool, signal, plugins }: CommandContext,
 ): Promise<NamedRun> {
   const { set = [] } = given;
   if (isResultFile(target) && given.seed === undefined && set.length === 0) {
-    const { failure, original } = await loadFailure(target).catch(explained);
+    const { failure, original } = await loadFailure(plugins, target).catch(explained);
     return { loaded: original, seed: failure.seed, words: shellWord(target), failure };
   }
-  const loaded = await failingRun(await oneScenario(target, set, 'replayed'), { pool, signal });
+  const loaded = await failingRun(await oneScenario(plugins, target, set, 'replayed'), { pool, signal });
   // The pinned seed may no longer fail, so search for one that does.
   const isSought = given.seed === undefined && expectsFailure(loaded);
   const seed =
@@ -95,7 +95,7 @@ export async function warnOfChanges(
   // So would it with another skerry, whose defaults are part of the hash.
   const isOtherSkerry = failure.version !== version();
   if (set !== undefined && existsSync(file) && !isOtherEngine && !isOtherSkerry) {
-    const now = await loadScenario(file, { set }, failure.services);
+    const now = await loadScenario(loaded.plugins, file, { set }, failure.services);
     if (!now.ok || now.loaded.hash !== hash) {
       warn(`${file} has changed since the failure was recorded; this replays the scenario as it was then`);
     }

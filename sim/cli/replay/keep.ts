@@ -22,7 +22,7 @@ import type { Loaded } from '../../sweep/load/load.ts';
 import { baseOf } from '../../sweep/load/regression-base.ts';
 import { mergeReports } from '../../sweep/runner/merge.ts';
 import { runOne } from '../../sweep/runner/one-run.ts';
-import { sweepPlugins } from '../../sweep/runner/plugin.ts';
+import { sweepPluginsOf } from '../../sweep/runner/plugin.ts';
 import { reproduce, sourceOf } from '../../sweep/runner/reproduce.ts';
 import { borrowedOrNew } from '../../sweep/runner/worker-pool.ts';
 import { jobCount, quoted, seedChoice, shellWord } from '../arguments.ts';
@@ -158,13 +158,14 @@ async function completed(
   stillFails: boolean,
   { terminal, pool }: CommandContext,
 ): Promise<Scenario> {
-  let scenario = withEvidenceOf(loaded.scenario, violation);
+  let scenario = withEvidenceOf(loaded.catalogue, loaded.scenario, violation);
   const run = async (purpose: string, settings: RunSettings) => {
     const job = { seed: scenario.seeds[0]!, settings };
     return (await whileDoing(purpose, terminal, () => runOne({ ...loaded, scenario }, job, { pool })))
       .outcome;
   };
-  for (const plugin of sweepPlugins) scenario = await plugin.completeRegression(scenario, stillFails, run);
+  for (const plugin of sweepPluginsOf(loaded.catalogue))
+    scenario = await plugin.completeRegression(scenario, stillFails, run);
   return scenario;
 }
 
@@ -193,7 +194,7 @@ async function accept(given: ParsedArgs, context: CommandContext): Promise<ExitC
       findings.push(...(await findingOf(target, given, context)));
     else (isResultFile(target) ? reports : scenarios).push(target);
   }
-  const { results } = await mergeReports(reports, acceptedFindings);
+  const { results, catalogue } = await mergeReports(context.plugins, reports, acceptedFindings);
   const vague = results
     .flatMap((result) => result.findings)
     .find(
@@ -203,7 +204,7 @@ async function accept(given: ParsedArgs, context: CommandContext): Promise<ExitC
     terminal.say(
       `warning: "${vague.cause!.name}" was not shrunk, so its entry accepts it regardless of which faults cause it`,
     );
-  findings.push(...results.flatMap(findingsIn));
+  findings.push(...results.flatMap((result) => findingsIn({ catalogue }, result)));
   if (scenarios.length > 0 || given.positional.length === 0)
     findings.push(...(await sweepFor(scenarios, acceptedFindings, context)));
   if (signal.aborted) return exitCodes.interrupted;
@@ -250,11 +251,21 @@ async function findingOf(target: string, given: ParsedArgs, context: CommandCont
   return [{ ...loaded, scenario, cause: identify(loaded, finding).cause! }];
 }
 
-const findingsIn = ({ sweep, scenario, findings }: Result): Found[] =>
+const findingsIn = (
+  loaded: Pick<Loaded, 'catalogue' | 'module'>,
+  { sweep, scenario, findings }: Result,
+): Found[] =>
   findings.flatMap(({ cause, accepted }) =>
     cause === undefined || scenario.expect.verdict === 'failed'
       ? []
-      : { name: sweep.scenario, file: sweep.file, scenario, cause, isAccepted: accepted !== undefined },
+      : {
+          ...loaded,
+          name: sweep.scenario,
+          file: sweep.file,
+          scenario,
+          cause,
+          isAccepted: accepted !== undefined,
+        },
   );
 
 /** Runs scenarios as `skerry run` does by default. */
@@ -263,7 +274,7 @@ async function sweepFor(
   acceptedFindings: AcceptedFindings,
   context: CommandContext,
 ): Promise<Found[]> {
-  const scenarios = await loadScenarios(named);
+  const scenarios = await loadScenarios(context.plugins, named);
   const plan: CommandPlan = {
     shrink: { what: 'unexpected', budget: shrinkCostDefault() },
     asked: { seeds: seedChoice(undefined, undefined) },
@@ -277,7 +288,7 @@ async function sweepFor(
   await using pool = borrowedOrNew(context.pool);
   const findings: Found[] = [];
   for await (const { loaded, result } of sweeps(scenarios, plan, context, { pool })) {
-    findings.push(...findingsIn(result).map((finding) => ({ ...loaded, ...finding })));
+    findings.push(...findingsIn(loaded, result));
     if (!['passed', 'found', 'failed'].includes(statusOf(result)) && !context.signal.aborted)
       context.terminal.say(
         `${loaded.name} neither passes nor fails; to see why: skerry run ${shellWord(loaded.file)}`,

@@ -258,7 +258,7 @@ async function showResult(
   const finding: ReportedFinding = {
     ...reproduction.finding,
     ...identify(loaded, reproduction.finding),
-    ...sourcesOf(reproduction.finding),
+    ...sourcesOf(reproduction.finding, context.plugins),
     replay: `skerry replay ${await wordsToRepeat(subject, reproduction, options, context)}`,
   };
   // The same options must look at the same run before and after a fix, so that the two can be compared.

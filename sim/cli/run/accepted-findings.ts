@@ -2,14 +2,16 @@
 
 import { type Report, type Result, statusOf } from '../../../reports/index.ts';
 import type { AcceptedFinding } from '../../../reports/result.ts';
+import type { Catalogue } from '../../engine/index.ts';
 import { near } from '../../sandbox/modules/module-error.ts';
 import type { AcceptedFindings } from '../../sweep/findings/accepted-findings.ts';
-import { findingsPlugins } from '../../sweep/findings/plugin.ts';
+import { findingsPluginsOf } from '../../sweep/findings/plugin.ts';
 
 /** The accepted findings that did not occur, although a sweep of their scenario, or of their route, has run to its end. */
 export function absentFrom(
   results: readonly Result[],
   acceptedFindings: AcceptedFindings,
+  catalogues: readonly Catalogue[],
 ): Pick<Report, 'absent'> {
   const isWhole = (result: Result) =>
     ['passed', 'failed'].includes(statusOf(result)) &&
@@ -19,7 +21,7 @@ export function absentFrom(
     );
   const wouldShow = (result: Result, entry: AcceptedFinding) =>
     isWhole(result) &&
-    findingsPlugins.every((plugin) => plugin.wouldShow(entry, result.scenario)) &&
+    catalogues.flatMap(findingsPluginsOf).every((plugin) => plugin.wouldShow(entry, result.scenario)) &&
     acceptedFindings.isExpectedIn(
       entry,
       { file: result.sweep.file, scenario: result.scenario },

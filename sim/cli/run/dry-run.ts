@@ -6,12 +6,12 @@ import type { CommandContext, ParsedArgs } from '../command.ts';
 import { type ExitCode, exitCodes } from '../exit.ts';
 import { scenarioFiles } from '../targets.ts';
 
-export async function dryRun(given: ParsedArgs, { terminal }: CommandContext): Promise<ExitCode> {
+export async function dryRun(given: ParsedArgs, { terminal, plugins }: CommandContext): Promise<ExitCode> {
   const { palette, print } = terminal;
   const files = await scenarioFiles(given.positional);
   let invalid = 0;
   for (const file of files) {
-    const loading = await loadScenario(file, { set: given.list('set') });
+    const loading = await loadScenario(plugins, file, { set: given.list('set') });
     if (loading.ok) {
       print(`${palette.good('✓')} ${file}  ${palette.faint(loading.loaded.scenario.name)}`);
       continue;

@@ -7,6 +7,7 @@ import { ModuleError } from '../../sandbox/modules/module-error.ts';
 import { saveFailure } from '../../sweep/findings/failure-file.ts';
 import { loadAcceptedFindings } from '../../sweep/load/accepted-findings.ts';
 import { type Loaded, loadFromValue } from '../../sweep/load/load.ts';
+import type { Plugins } from '../../sweep/load/plugins.ts';
 import { mergeReports } from '../../sweep/runner/merge.ts';
 import { shellWord } from '../arguments.ts';
 import type { Command, CommandContext, ParsedArgs } from '../command.ts';
@@ -32,7 +33,7 @@ counts once. For each finding, the smallest failure is reported and saved in .sk
   run: mergeCommand,
 };
 
-async function mergeCommand(given: ParsedArgs, { terminal }: CommandContext): Promise<ExitCode> {
+async function mergeCommand(given: ParsedArgs, { terminal, plugins }: CommandContext): Promise<ExitCode> {
   if (given.positional.length === 0) {
     throw new UsageError(
       'no report was specified',
@@ -41,7 +42,7 @@ async function mergeCommand(given: ParsedArgs, { terminal }: CommandContext): Pr
     );
   }
   const acceptedFindings = await loadAcceptedFindings();
-  const { results, writer } = await mergeReports(given.positional, acceptedFindings);
+  const { results, writer, catalogue } = await mergeReports(plugins, given.positional, acceptedFindings);
   const output = new ResultPrinter(
     given,
     terminal,
@@ -51,10 +52,10 @@ async function mergeCommand(given: ParsedArgs, { terminal }: CommandContext): Pr
     const findings = await Promise.all(
       result.findings.map((finding) => keptHere(result, finding, writer, terminal)),
     );
-    output.result({ ...result, findings }, output.hasPage ? await programOf(result) : undefined);
+    output.result({ ...result, findings }, output.hasPage ? await programOf(plugins, result) : undefined);
   }
   const wallMs = results.reduce((sum, result) => sum + result.wallMs, 0);
-  await output.end({ isMerged: true, wallMs, ...absentFrom(results, acceptedFindings) });
+  await output.end({ isMerged: true, wallMs, ...absentFrom(results, acceptedFindings, [catalogue]) });
   // The report of an interrupted command lacks the scenarios that it never started.
   const isCutShort = results.some(({ stopped }) => stopped === 'interrupt');
   return worst([
@@ -99,8 +100,8 @@ async function keptHere(
 }
 
 /** Loads the program for the HTML page, which includes it in order to simulate. */
-async function programOf({ sweep, scenario }: Result): Promise<Loaded> {
-  return loadFromValue(sweep.scenario, sweep.file, scenario).catch((error) => {
+async function programOf(plugins: Plugins, { sweep, scenario }: Result): Promise<Loaded> {
+  return loadFromValue(plugins, sweep.scenario, sweep.file, scenario).catch((error) => {
     if (!(error instanceof ModuleError)) throw error;
     throw badScenarios(error.problems);
   });

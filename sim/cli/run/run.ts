@@ -19,11 +19,10 @@ import {
   seedsDefault,
   shellWord,
 } from '../arguments.ts';
-import type { Command, CommandContext, ParsedArgs } from '../command.ts';
+import type { Command, CommandContext, CommandPlugin, ParsedArgs } from '../command.ts';
 import { codeOf, type ExitCode, exitCodes, exitCodesHelp, worst } from '../exit.ts';
 import { sayInternalError } from '../internal-error.ts';
 import { jobsOption } from '../options.ts';
-import { commandPlugins } from '../plugins.ts';
 import { checkSeed } from '../seed.ts';
 import { loadScenarios, scenarioNames, setOption } from '../targets.ts';
 import { outputOptions, ResultPrinter } from '../terminal/output.ts';
@@ -34,27 +33,30 @@ import { absentFrom } from './accepted-findings.ts';
 import { dryRun } from './dry-run.ts';
 import { type CommandPlan, type SweepResources, sweeps } from './sweeps.ts';
 
+const seedOptions: Command['options'] = {
+  seed: { group: 'Seeds', value: 'S', about: 'Run only this seed', example: '42', conflicts: ['seeds'] },
+  seeds: {
+    group: 'Seeds',
+    value: 'N|FROM..TO|commit:N',
+    about: `A count, a range, or a count derived from the git commit. Pinned seeds come first. Default: ${seedsDefault}, but a single protocol or cluster gets about 30 s to 4 min of work`,
+    example: '1..5000',
+  },
+  shard: { group: 'Seeds', value: 'I/N', about: 'Run one of N shards; see skerry merge', example: '3/20' },
+  exhaustive: {
+    group: 'Seeds',
+    value: 'N',
+    about: 'Instead of seeds, try every run with up to N lost or late messages, slow disks and crashes',
+    example: '2',
+    conflicts: ['seed', 'seeds', 'shard', 'coverage'],
+  },
+};
+
 export const run: Command = {
   name: 'run',
   takes: '<scenario.yaml|folder …>',
   operands: scenarioNames,
   options: {
-    seed: { group: 'Seeds', value: 'S', about: 'Run only this seed', example: '42', conflicts: ['seeds'] },
-    seeds: {
-      group: 'Seeds',
-      value: 'N|FROM..TO|commit:N',
-      about: `A count, a range, or a count derived from the git commit. Pinned seeds come first. Default: ${seedsDefault}, but a single protocol or cluster gets about 30 s to 4 min of work`,
-      example: '1..5000',
-    },
-    shard: { group: 'Seeds', value: 'I/N', about: 'Run one of N shards; see skerry merge', example: '3/20' },
-    exhaustive: {
-      group: 'Seeds',
-      value: 'N',
-      about: 'Instead of seeds, try every run with up to N lost or late messages, slow disks and crashes',
-      example: '2',
-      conflicts: ['seed', 'seeds', 'shard', 'coverage'],
-    },
-    ...Object.assign({}, ...commandPlugins.map((plugin) => plugin.runOptions)),
+    ...seedOptions,
     jobs: { group: 'Effort', ...jobsOption },
     queue: {
       group: 'Effort',
@@ -96,6 +98,12 @@ bug is found. With --reporter json:PATH, an interrupted sweep resumes when you r
 ${exitCodesHelp}`,
   run: runCommand,
 };
+
+/** The help lists the options of plug-ins after those for seeds. */
+export const runWith = (plugins: readonly CommandPlugin[]): Command => ({
+  ...run,
+  options: Object.assign({}, seedOptions, ...plugins.map(({ runOptions }) => runOptions), run.options),
+});
 
 function parseShrinking(given: ParsedArgs): Shrinking {
   const [all, none] = [given.flag('shrink'), given.flag('no-shrink')];
@@ -150,9 +158,9 @@ async function runCommand(given: ParsedArgs, commandContext: CommandContext): Pr
     return dryRun(given, commandContext);
   }
   let chosen: readonly Loaded[] = await whileLoading(commandContext.terminal, () =>
-    loadScenarios(given.positional, plan),
+    loadScenarios(commandContext.plugins, given.positional, plan),
   );
-  for (const plugin of commandPlugins) chosen = await plugin.adjust(chosen, given);
+  for (const plugin of commandContext.plugins) chosen = await plugin.adjust(chosen, given);
   const scenarios = [];
   for (const loaded of chosen) scenarios.push(await failingRun(loaded, commandContext));
   const output = new ResultPrinter(given, commandContext.terminal, scenarios);
@@ -180,7 +188,11 @@ async function runCommand(given: ParsedArgs, commandContext: CommandContext): Pr
     }
     const notRun = scenarios.length - output.results.length;
     await output.end({
-      ...absentFrom(output.results, plan.acceptedFindings),
+      ...absentFrom(
+        output.results,
+        plan.acceptedFindings,
+        scenarios.map(({ catalogue }) => catalogue),
+      ),
       ...(commandContext.signal.aborted && { interruption: { notRun } }),
     });
     isFinished = !commandContext.signal.aborted;

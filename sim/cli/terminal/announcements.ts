@@ -16,7 +16,8 @@ import type { Terminal } from './terminal.ts';
 /** Something is announced if the report takes longer than this. */
 const announceAfterMs = 1_000;
 
-const symptomIn = (violation: Violation): string => symptomOf(causeOf(violation));
+const symptomIn = ({ catalogue }: Loaded, violation: Violation): string =>
+  symptomOf(catalogue, causeOf(violation));
 
 export class Announcements {
   readonly #terminal: Terminal;
@@ -32,7 +33,7 @@ export class Announcements {
 
   failed(loaded: Loaded, seed: string, violation: Violation): void {
     const timers = getOrCreate(this.#timers, loaded, () => new Map());
-    const symptom = symptomIn(violation);
+    const symptom = symptomIn(loaded, violation);
     if (timers.has(symptom)) return;
     const announce = () => this.#announce(loaded, seed, violation);
     timers.set(symptom, setTimeout(announce, announceAfterMs));
@@ -50,7 +51,7 @@ export class Announcements {
   previewed(loaded: Loaded, { outcome: { seed, violations } }: Finding, replay: string): void {
     const { say, sayPalette } = this.#terminal;
     const violation = violations[0]!;
-    clearTimeout(this.#timers.get(loaded)?.get(symptomIn(violation)));
+    clearTimeout(this.#timers.get(loaded)?.get(symptomIn(loaded, violation)));
     this.#announce(loaded, seed, violation);
     say(sayPalette.faint(`  to see it without waiting: ${replay}`));
   }
@@ -61,7 +62,7 @@ export class Announcements {
   }
 
   #announce(loaded: Loaded, seed: string, violation: Violation): void {
-    const failure = `${seed} ${symptomIn(violation)}`;
+    const failure = `${seed} ${symptomIn(loaded, violation)}`;
     const told = getOrCreate(this.#told, loaded, () => new Set());
     if (told.has(failure)) return;
     told.add(failure);

@@ -1,4 +1,5 @@
 /** The jobs of the worker in which `skerry init` tries a cluster, or watches its launcher. */
+
 import { join } from 'node:path';
 import type { Host } from '../../../protocols/host.ts';
 import type { Outcome, UnhealthyProgram } from '../../engine/index.ts';
@@ -15,6 +16,7 @@ import { textIn } from '../../programs/commands/files.ts';
 import { runGuarded } from '../../sandbox/harness/guarded.ts';
 import type { JobContext } from '../../sandbox/threads/job.ts';
 import { type Loading, loadScenario } from '../../sweep/load/load.ts';
+import type { Plugins } from '../../sweep/load/plugins.ts';
 import { type Language, languageOf, languageOfProject, sourceFiles } from './languages.ts';
 import { LauncherWatch } from './launcher.ts';
 import { type Findings, OperationFinder, type OperationSearch } from './operation-finder.ts';
@@ -57,7 +59,7 @@ export interface WorkloadTrial extends Pick<Outcome, 'violations' | 'reasons' | 
   readonly gaveUpUs?: number;
 }
 
-interface Unloaded {
+export interface Unloaded {
   readonly problems: readonly Problem[];
 }
 
@@ -65,7 +67,7 @@ interface Unloaded {
 export function loadNodes(machines: MachineEntries, file: string, setup?: unknown): Promise<Loading> {
   // The request is never sent. It names no fixed address, because the set-up would wait for a program to listen there.
   const workload = { model: 'kv', clients: 1, requests: { get: 'GET http://{client}/{key}' } };
-  return loadScenario(file, {
+  return loadScenario([], file, {
     draft: readValue({ machines, workload: setup === undefined ? workload : { ...workload, setup } }, file),
   });
 }
@@ -78,13 +80,18 @@ const searchEventsMax = 60_000;
 const lookUs = 100_000;
 
 export const work = (
+  plugins: Plugins,
   job: ClusterJob,
   context: JobContext,
 ): Promise<ClusterTrial | WorkloadTrial | Unloaded> =>
-  job.kind === 'workload' ? tryWorkloadIn(job.file, context) : tryNodes(job, context);
+  job.kind === 'workload' ? tryWorkloadIn(plugins, job.file, context) : tryNodes(job, context);
 
-async function tryWorkloadIn(file: string, { heartbeat }: JobContext): Promise<WorkloadTrial | Unloaded> {
-  const loading = await loadScenario(file);
+async function tryWorkloadIn(
+  plugins: Plugins,
+  file: string,
+  { heartbeat }: JobContext,
+): Promise<WorkloadTrial | Unloaded> {
+  const loading = await loadScenario(plugins, file);
   if (!loading.ok) return { problems: loading.problems };
   const { scenario, catalogue } = loading.loaded;
   const tried = new Map<string, TriedOperation>();

@@ -5,12 +5,14 @@ import type { Problem, UnhealthyProgram } from '../../engine/index.ts';
 import { isCommand } from '../../engine/scenario/machines/command.ts';
 import { literalVariables, withoutPlaceholders } from '../../engine/scenario/machines/placeholders.ts';
 import { escapeTemplate } from '../../http/template.ts';
+import { entryFolder } from '../../platform/installation.ts';
 import { relativePath } from '../../platform/paths.ts';
 import { shellWord } from '../../platform/shell.ts';
 import { moduleAround } from '../../programs/commands/go.ts';
 import { loopingFunctionIn } from '../../programs/go/spin.ts';
 import { WatchedWorker } from '../../sandbox/harness/watched.ts';
 import { loadScenario } from '../../sweep/load/load.ts';
+import type { Plugins } from '../../sweep/load/plugins.ts';
 import { hostIn } from '../../sweep/runner/aborted.ts';
 import { asRelative, type NodeCommand } from '../reading/scripts.ts';
 import { fromFolder, packageOf } from '../stack/member.ts';
@@ -190,14 +192,17 @@ const rankOf = (tried: TriedCluster): number =>
 export class ClusterSearch {
   /** The Compose files and launchers that were not used, each with the reason. */
   readonly passedOver = new Map<string, string>();
-  readonly #worker = new WatchedWorker('cluster-job', import.meta.url);
+  readonly #worker = new WatchedWorker('cluster-job', entryFolder.href);
   readonly #file: string;
   readonly #signal: AbortSignal;
   readonly #examples = exampleRequests(readmeText());
   #exhausted = 0;
 
   /** @param file the scenario that is to be written */
-  constructor(file: string, signal: AbortSignal) {
+  readonly #plugins: Plugins;
+
+  constructor(file: string, signal: AbortSignal, plugins: Plugins) {
+    this.#plugins = plugins;
     this.#file = file;
     this.#signal = signal;
   }
@@ -337,7 +342,7 @@ export class ClusterSearch {
     if ('result' in watched) return watched.result;
     const { reason, abort } = watched;
     const loading = await (job.kind === 'workload'
-      ? loadScenario(job.file)
+      ? loadScenario(this.#plugins, job.file)
       : loadNodes(job.machines, job.file));
     const host = (loading.ok && hostIn(loading.loaded, '1', abort.machine)) || 'a node';
     const name = loopingFunctionIn(abort.error.stack);

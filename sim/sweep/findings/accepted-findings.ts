@@ -19,7 +19,7 @@ import { readText } from '../../platform/text.ts';
 import { masked, unmasked } from '../../programs/secrets/secrets.ts';
 import { fileProblem, ModuleError, near } from '../../sandbox/modules/module-error.ts';
 import { writeWhole } from '../../sandbox/modules/whole-file.ts';
-import { findingsPlugins } from './plugin.ts';
+import { findingsPluginsOf } from './plugin.ts';
 import { type FindingSubject, fileNamed } from './subject.ts';
 import { haveSameRoutes, isSameBug, likenessOf, type Traits, traitsOf } from './traits.ts';
 
@@ -60,8 +60,10 @@ schema: ${schema}
 accepted:
 `;
 
+type Placed = Omit<FindingSubject, 'catalogue'>;
+
 /** Where a scenario is, and what it runs. */
-export type MachinesOf = Omit<FindingSubject, 'scenario'> & {
+export type MachinesOf = Omit<Placed, 'scenario'> & {
   readonly scenario: Pick<FindingSubject['scenario'], 'machines'>;
 };
 
@@ -125,7 +127,7 @@ export class AcceptedFindings {
           this.#appliesTo(entry, subject)
         );
       });
-    const wider = findingsPlugins.flatMap((plugin) => {
+    const wider = findingsPluginsOf(subject.catalogue).flatMap((plugin) => {
       const details = plugin.widerDetailsOf(seen);
       return details === undefined ? [] : { ...seen, details };
     });
@@ -175,7 +177,7 @@ export class AcceptedFindings {
   }
 
   /** Whether a whole sweep of a scenario should show the finding of an entry. */
-  isExpectedIn(entry: AcceptedFinding, subject: FindingSubject, name: string): boolean {
+  isExpectedIn(entry: AcceptedFinding, subject: Placed, name: string): boolean {
     return (
       entry.scenario === this.#scenarioOf(subject.file, name) ||
       (this.#hasMoved(entry, subject) && this.#appliesTo(entry, subject))
@@ -244,7 +246,7 @@ export class AcceptedFindings {
   }
 
   /** Paths only say which application an entry is about, so they are followed when files move. */
-  #appliesTo(entry: AcceptedFinding, subject: FindingSubject): boolean {
+  #appliesTo(entry: AcceptedFinding, subject: Placed): boolean {
     const isOwn = entry.scenario === this.#relative(subject.file) || this.#hasMoved(entry, subject);
     // A regression test fails as long as its bug exists, unless that very test was accepted.
     if (subject.scenario.regression !== undefined && !isOwn) return false;
@@ -259,7 +261,7 @@ export class AcceptedFindings {
     return today === undefined ? isOwn && (isGone || this.#isOrphan(entry)) : isRun(this.#programsOf(today));
   }
 
-  #hasMoved({ scenario, name }: AcceptedFinding, subject: FindingSubject): boolean {
+  #hasMoved({ scenario, name }: AcceptedFinding, subject: Placed): boolean {
     return name === subject.scenario.name && this.#isGone(scenario);
   }
 

@@ -2,7 +2,7 @@
 
 import type { FailureFate, FailureSighting, RepeatedRun } from '../../../reports/index.ts';
 import { hasSameFaults, mayShow } from '../../check/cause.ts';
-import type { Outcome, Shrunk, Violation } from '../../engine/index.ts';
+import type { Catalogue, Outcome, Shrunk, Violation } from '../../engine/index.ts';
 import { causeOf } from '../../engine/run/judging/causes.ts';
 import type { Failure } from './failure-file.ts';
 import { isSettled } from './identity.ts';
@@ -50,18 +50,23 @@ export const isOtherFailure = (sighting: FailureSighting | undefined): boolean =
 
 /** What a failed run shows of a saved violation, going by its symptoms alone. */
 export function sightingInFailed(
+  catalogue: Catalogue,
   { violations, checks, hasEndedEarly, isAborted }: Outcome,
   saved: Pick<Violation, 'check' | 'cause'>,
 ): FailureSighting {
-  if (violations.some((violation) => resembles(violation, saved))) return 'same';
+  if (violations.some((violation) => resembles(catalogue, violation, saved))) return 'same';
   return hasEndedEarly || isAborted || checks[saved.check]?.is === 'undecided' ? 'hidden' : 'different';
 }
 
 /** Whether a violation looks like the saved one. A regression test only knows its check. */
-export const resembles = (violation: Violation, saved: Pick<Violation, 'check' | 'cause'>): boolean =>
+export const resembles = (
+  catalogue: Catalogue,
+  violation: Violation,
+  saved: Pick<Violation, 'check' | 'cause'>,
+): boolean =>
   saved.cause === undefined
     ? violation.check === saved.check
-    : hasSameSymptom(causeOf(violation), saved.cause);
+    : hasSameSymptom(catalogue, causeOf(violation), saved.cause);
 
 /**
  * Compares the original run of a failure file, or another seed of its scenario, which has the saved symptom, with the saved failure. Shrinking may have chosen one

@@ -14,7 +14,7 @@ import {
 import { causeOf, classesOf, isTolerated } from '../../engine/run/judging/causes.ts';
 import { incidentOf } from '../../engine/run/settings/incidents.ts';
 import type { AcceptedFindings } from './accepted-findings.ts';
-import { findingsPlugins, hasSameSymptom } from './plugin.ts';
+import { findingsPluginsOf, hasSameSymptom } from './plugin.ts';
 import type { FindingSubject } from './subject.ts';
 
 export type Identified = Finding &
@@ -55,7 +55,7 @@ const isOpen = (
   cause: Cause,
   acceptedFindings: AcceptedFindings | undefined,
 ): boolean =>
-  findingsPlugins.some((plugin) => plugin.needsReview(cause)) &&
+  findingsPluginsOf(subject.catalogue).some((plugin) => plugin.needsReview(cause)) &&
   subject.scenario.regression === undefined &&
   !acceptedFindings?.hasEntriesLike(subject, cause);
 
@@ -74,7 +74,7 @@ const mayBeTolerated = (
  * violation only counts if it is more severe, or if its cause is more specific than the name of its check.
  */
 export function distinctIn(
-  { scenario }: FindingSubject,
+  { scenario, catalogue }: FindingSubject,
   { violations, methodResults }: Outcome,
 ): Violation[] {
   if (scenario.expect.verdict === 'failed') return violations.slice(0, 1);
@@ -85,7 +85,7 @@ export function distinctIn(
       violations.slice(0, at).map(causeOf),
     ];
     const followsLeak = evidence?.type === 'hang' && earlier.some(({ kind }) => kind === 'connection leak');
-    if (followsLeak || earlier.some((other) => hasSameSymptom(other, cause))) return false;
+    if (followsLeak || earlier.some((other) => hasSameSymptom(catalogue, other, cause))) return false;
     return (
       methodResults?.scripts !== undefined ||
       cause.name !== check ||
@@ -122,11 +122,11 @@ export function isSettled(
 }
 
 /** Whether two findings are the same bug. If they were not shrunk, different incidents suggest different bugs. */
-export function isSameFinding(left: Identified, right: Identified): boolean {
+export function isSameFinding({ catalogue }: FindingSubject, left: Identified, right: Identified): boolean {
   if (left.cause === undefined || right.cause === undefined) return left.cause === right.cause;
   const isVague = left.cause.faults === undefined && firstCauseOf(left.outcome).faults !== undefined;
   return (
-    hasSameSymptom(left.cause, right.cause) &&
+    hasSameSymptom(catalogue, left.cause, right.cause) &&
     hasSameFaults(left.cause, right.cause) &&
     (left.accepted === undefined) === (right.accepted === undefined) &&
     (!isVague || incidentOf(left.outcome) === incidentOf(right.outcome))

@@ -1,7 +1,7 @@
 /** What a plug-in can say about the findings of its own checks. */
 
 import type { AcceptedFinding } from '../../../reports/result.ts';
-import type { Cause, Scenario, Violation } from '../../engine/index.ts';
+import type { Catalogue, Cause, Scenario, Violation } from '../../engine/index.ts';
 
 export interface FindingsPlugin {
   /** A key that is equal for causes that are the same bug although their names differ. Undefined if the name will do. */
@@ -22,19 +22,23 @@ export interface FindingsPlugin {
   asRegression(regression: Scenario, violation: Violation): Scenario;
 }
 
-/** A plug-in adds itself when it is loaded. */
-export const findingsPlugins: FindingsPlugin[] = [];
+/** The hooks of the plug-ins that a scenario has loaded. */
+export const findingsPluginsOf = ({ plugins }: Catalogue): FindingsPlugin[] =>
+  plugins.flatMap((plugin) => (plugin as { readonly findings?: FindingsPlugin }).findings ?? []);
 
 /** A key that is equal for causes that differ at most in their faults, their severity and their wording. It is usually the name. */
-export const symptomOf = (cause: Cause): string =>
-  findingsPlugins.flatMap((plugin) => plugin.symptomOf(cause) ?? [])[0] ?? cause.name;
+export const symptomOf = (catalogue: Catalogue, cause: Cause): string =>
+  findingsPluginsOf(catalogue).flatMap((plugin) => plugin.symptomOf(cause) ?? [])[0] ?? cause.name;
 
-export const hasSameSymptom = (left: Cause, right: Cause): boolean =>
-  left.name === right.name || symptomOf(left) === symptomOf(right);
+export const hasSameSymptom = (catalogue: Catalogue, left: Cause, right: Cause): boolean =>
+  left.name === right.name || symptomOf(catalogue, left) === symptomOf(catalogue, right);
 
-export const restsOnLongRuns = (violation: Violation | undefined): boolean =>
-  violation !== undefined && findingsPlugins.some((plugin) => plugin.restsOnLongRuns(violation));
+export const restsOnLongRuns = (catalogue: Catalogue, violation: Violation | undefined): boolean =>
+  violation !== undefined && findingsPluginsOf(catalogue).some((plugin) => plugin.restsOnLongRuns(violation));
 
 /** A regression test with what the plug-ins learn from the violation that it was made from. */
-export const withEvidenceOf = (regression: Scenario, violation: Violation): Scenario =>
-  findingsPlugins.reduce((scenario, plugin) => plugin.asRegression(scenario, violation), regression);
+export const withEvidenceOf = (catalogue: Catalogue, regression: Scenario, violation: Violation): Scenario =>
+  findingsPluginsOf(catalogue).reduce(
+    (scenario, plugin) => plugin.asRegression(scenario, violation),
+    regression,
+  );

@@ -4,14 +4,16 @@ import type { ReportedFinding, SourceExcerpt } from '../../../reports/index.ts';
 import type { Counterexample, Finding, SourceLocation, Violation } from '../../engine/index.ts';
 import { locationText } from '../../engine/source-location.ts';
 import { shippedPath } from '../../platform/installation.ts';
-import * as registered from '../../plugins.ts';
 import { readSource } from '../../sandbox/modules/whole-file.ts';
 
 /** Longer lines are cut off, since they probably come from a bundle. */
 const lengthMax = 300;
 const callersMax = 3;
 
-export function sourcesOf({ counterexample }: Finding): Pick<ReportedFinding, 'sources' | 'guide'> {
+export function sourcesOf(
+  { counterexample }: Finding,
+  plugins: readonly GuidePlugin[],
+): Pick<ReportedFinding, 'sources' | 'guide'> {
   const places = (counterexample?.steps ?? []).flatMap((step) =>
     step.type === 'event' && step.event.type === 'statement'
       ? [step.event.where ?? [], step.event.callers?.slice(0, callersMax) ?? []].flat()
@@ -23,7 +25,7 @@ export function sourcesOf({ counterexample }: Finding): Pick<ReportedFinding, 's
     const excerpt = excerptAt(place);
     return excerpt === undefined ? [] : [[locationText(place), excerpt]];
   });
-  const guide = counterexample && guideTo(counterexample);
+  const guide = counterexample && guideTo(counterexample, plugins);
   return {
     ...(excerpts.length > 0 && { sources: Object.fromEntries(excerpts) }),
     ...(guide && { guide }),
@@ -39,12 +41,12 @@ export interface GuidePlugin {
   guideTo(counterexample: Counterexample): string | undefined;
 }
 
-function guideTo(counterexample: Counterexample): string | undefined {
+function guideTo(counterexample: Counterexample, plugins: readonly GuidePlugin[]): string | undefined {
   const type = counterexample.steps.find((step) => step.type === 'violation')?.violation.evidence?.type;
   const [section] =
     type === 'deployment'
       ? ['docs/guides/machines.md#deployments']
-      : Object.values<GuidePlugin>(registered).flatMap((plugin) => plugin.guideTo(counterexample) ?? []);
+      : plugins.flatMap((plugin) => plugin.guideTo(counterexample) ?? []);
   return section?.replace(/^[^#]*/, shippedPath);
 }
 

@@ -1,5 +1,7 @@
 /** The scenario that a finding belongs to, and where its files are. */
+
 import { resolve } from 'node:path';
+import type { Catalogue } from '../../engine/scenario/catalogue/catalogue.ts';
 import { unnamed } from '../../engine/scenario/machines/spec.ts';
 import type { Scenario } from '../../engine/scenario/scenario.ts';
 
@@ -7,6 +9,7 @@ import type { Scenario } from '../../engine/scenario/scenario.ts';
 export interface FindingSubject {
   readonly file: string;
   readonly scenario: Scenario;
+  readonly catalogue: Catalogue;
   readonly module?: string | undefined;
 }
 

@@ -33,7 +33,7 @@ import {
   isSettled,
   isUnexpected,
 } from './identity.ts';
-import { findingsPlugins, symptomOf } from './plugin.ts';
+import { findingsPluginsOf, symptomOf } from './plugin.ts';
 import type { FindingSubject } from './subject.ts';
 
 export interface TriageOptions {
@@ -108,7 +108,7 @@ export async function triage(
     const isRare = 2 * runs.length <= outcomes.length;
     for (const finding of await findingsIn({ runs, mayShrink, isRare }, context)) {
       // Shrinking may have led to a bug that is already known.
-      const at = findings.findIndex((other) => isSameFinding(other, finding));
+      const at = findings.findIndex((other) => isSameFinding(subject, other, finding));
       if (at >= 0) findings[at] = withSeedsOf(findings[at]!, finding);
       else if (finding.accepted)
         findings.push({ ...finding, replay: examiner.commandFor(finding.outcome.seed) });
@@ -134,7 +134,7 @@ function groupsOf(outcomes: readonly Outcome[], { subject, skipsExpected }: Tria
   for (const outcome of outcomes) {
     if (skipsExpected && !isUnexpected(subject.scenario, outcome)) continue;
     for (const violation of distinctIn(subject, outcome))
-      addTo(bySymptom, symptomOf(causeOf(violation)), focusedOn(outcome, violation));
+      addTo(bySymptom, symptomOf(subject.catalogue, causeOf(violation)), focusedOn(outcome, violation));
   }
   const groups = [...bySymptom.values()];
   if (subject.scenario.expect.verdict === 'failed') return groups.slice(0, expectedMax);
@@ -144,7 +144,7 @@ function groupsOf(outcomes: readonly Outcome[], { subject, skipsExpected }: Tria
 /** The bugs behind one symptom, each with the number of runs that count towards it. */
 async function findingsIn(group: Group, context: Triage): Promise<Identified[]> {
   const { subject, examiner, acceptedFindings, isThorough } = context;
-  const first = bestExampleAmong(group.runs);
+  const first = bestExampleAmong(group.runs, subject);
   const shrinks = group.mayShrink && examiner.isWorthShrinking(first);
   const examine = async (outcome: Outcome, knownCauses?: readonly Cause[]): Promise<Identified> => {
     const finding = await examiner.examine(outcome, shrinks, knownCauses, context.passedSeeds);
@@ -186,10 +186,10 @@ async function findingsIn(group: Group, context: Triage): Promise<Identified[]> 
 }
 
 /** A search method may give some runs a short script of the guilty requests. Prefers such a run, and among those one that leaves damaged data. */
-function bestExampleAmong(runs: readonly Outcome[]): Outcome {
+function bestExampleAmong(runs: readonly Outcome[], { catalogue }: FindingSubject): Outcome {
   const scripted = runs.filter((run) => run.methodResults?.scripts?.[firstCauseOf(run).name] !== undefined);
   const leavesDamage = ({ violations }: Outcome) =>
-    !findingsPlugins.some((plugin) => plugin.isHarmless(violations[0]!));
+    !findingsPluginsOf(catalogue).some((plugin) => plugin.isHarmless(violations[0]!));
   return scripted.find(leavesDamage) ?? scripted[0] ?? runs[0]!;
 }
 

@@ -2,7 +2,7 @@
 import { dirname, resolve } from 'node:path';
 import { programsOf } from '../../engine/index.ts';
 import { AcceptedFindings, type MachinesOf } from '../findings/accepted-findings.ts';
-import { loadCatalogue } from './catalogue.ts';
+import { builtInCatalogue } from './catalogue.ts';
 import { readDraft } from './drafts.ts';
 
 /** @throws ModuleError `skerry-accepted.yaml` cannot be read, or is invalid */
@@ -15,7 +15,7 @@ export async function loadAcceptedFindings(): Promise<AcceptedFindings> {
   )) {
     const file = resolve(dirname(path), name);
     const draft = await readDraft(file).catch(() => undefined);
-    const machines = draft && programsOf(draft, (await loadCatalogue({})).catalogue).machines;
+    const machines = draft && programsOf(draft, await builtInCatalogue()).machines;
     if (machines !== undefined) scenarios.set(name, { file, scenario: { machines } });
   }
   return new AcceptedFindings(path, entries, scenarios);

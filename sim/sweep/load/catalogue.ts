@@ -2,26 +2,30 @@
 
 import { resolve } from 'node:path';
 import { isMap } from '../../check/plain.ts';
+import type { Catalogue } from '../../engine/scenario/catalogue/catalogue.ts';
 import { callsFunctions } from '../../engine/scenario/cluster.ts';
 import type { Programs } from '../../engine/scenario/index.ts';
 import { protocolsOf, runsProcesses, unnamed } from '../../engine/scenario/machines/spec.ts';
 import { isModulePath } from '../../engine/scenario/module-path.ts';
 import { noteProject } from '../../programs/secrets/secrets.ts';
-import { withPlugins } from './plugins.ts';
+import { type Plugins, withPlugins } from './plugins.ts';
 import { type CatalogueOptions, type Resolved, withProtocol } from './protocols.ts';
 
 export type { Resolved };
+
+export const builtInCatalogue = async (): Promise<Catalogue> =>
+  (await import('../../../scenarios/catalogue.ts')).catalogue;
 
 /**
  * Everything that a scenario with these machines can name.
  * @throws ModuleError if a module is missing, or does not contain what the scenario expects of it
  */
 export async function loadCatalogue(
+  plugins: Plugins,
   { machines, workload, operator, invariants, date }: Programs,
   options: CatalogueOptions = {},
 ): Promise<Resolved> {
-  const builtIn = await import('../../../scenarios/catalogue.ts');
-  const catalogue = await withPlugins(builtIn.catalogue, { workload, invariants });
+  const catalogue = await withPlugins(plugins, await builtInCatalogue(), { workload, invariants });
   if (machines === undefined) return { catalogue };
   const { withContractChecks } = await import('./contract-checks.ts');
   // The short form needs no simulated process, and its module is loaded as itself, so that bugs can be planted in it.

@@ -32,11 +32,11 @@ import { EntryError, ModuleError } from '../../sandbox/modules/module-error.ts';
 import type { Builds } from '../../sandbox/modules/modules.ts';
 import { type Failure, FailureFileError, hasSameProgram, readFailure } from '../findings/failure-file.ts';
 import { withEvidenceOf } from '../findings/plugin.ts';
-import { loadCatalogue, type Resolved } from './catalogue.ts';
+import { builtInCatalogue, loadCatalogue, type Resolved } from './catalogue.ts';
 import { readDraft } from './drafts.ts';
 import { choosesEngine, withEngineOverride } from './engine-override.ts';
 import { isResultFile } from './json-files.ts';
-import { withPlugins } from './plugins.ts';
+import { type Plugins, withPlugins } from './plugins.ts';
 import { nameOf } from './scenario-names.ts';
 
 /** A scenario, ready to run. */
@@ -48,6 +48,8 @@ export interface Loaded {
   readonly scenario: Scenario;
   /** Everything that the scenario can refer to by name, including built-in entries and those exported by its protocol module. */
   readonly catalogue: Catalogue;
+  /** All plug-ins, including those that the scenario does not need. */
+  readonly plugins: Plugins;
   /** SHA-256 of the scenario's value, in hexadecimal. */
   readonly hash: string;
   /**
@@ -106,19 +108,20 @@ export interface LoadOptions {
 /**
  * Loads a scenario file, a module that exports a scenario, or a failure file.
  *
- * @param recorded The databases recorded in a failure file. Their recorded replies stand in for any servers that are unavailable.
+ * @param recorded the databases of a failure file, whose recorded replies stand in for servers that are unavailable
  */
 export async function loadScenario(
+  plugins: Plugins,
   file: string,
   { set: given = [], draft: content }: LoadOptions = {},
   recorded?: Servers,
 ): Promise<Loading> {
   try {
-    if (isResultFile(file)) return await loadFailureAsScenario(file, given);
+    if (isResultFile(file)) return await loadFailureAsScenario(plugins, file, given);
     const draft = content ?? (await readDraft(file));
-    const { catalogue } = await loadCatalogue({});
+    const catalogue = await builtInCatalogue();
     const set = withEngineOverride(given, programsOf(draft, catalogue, given).machines);
-    const resolved = await loadCatalogue(programsOf(draft, catalogue, set), {
+    const resolved = await loadCatalogue(plugins, programsOf(draft, catalogue, set), {
       from: dirname(file),
       recorded,
     }).catch((error) => {
@@ -132,13 +135,13 @@ export async function loadScenario(
     const parsed = parseDraft(draft, { catalogue: resolved.catalogue, set });
     if (!parsed.ok) {
       // A misspelt key of a plug-in does not load that plug-in, but only its keys lead to the right suggestion.
-      const withAll = parseDraft(draft, { catalogue: await withPlugins(resolved.catalogue), set });
+      const withAll = parseDraft(draft, { catalogue: await withPlugins(plugins, resolved.catalogue), set });
       return withAll.ok ? parsed : withAll;
     }
     return {
       ok: true,
       loaded: {
-        ...(await createLoaded(nameOf(file), file, parsed.scenario, resolved)),
+        ...(await createLoaded(plugins, nameOf(file), file, parsed.scenario, resolved)),
         set,
         scenarioFiles: draft.source.files,
         locate: (issue) => draft.source.locate(issue),
@@ -166,6 +169,7 @@ export async function loadScenario(
  * @throws ModuleError if that module cannot be loaded
  */
 export async function loadFromValue(
+  plugins: Plugins,
   name: string,
   file: string,
   scenario: Scenario,
@@ -178,8 +182,8 @@ export async function loadFromValue(
         () => file,
       )
     : file;
-  const resolved = await loadCatalogue(scenario, { from: dirname(home), recorded });
-  return createLoaded(name, file, scenario, resolved);
+  const resolved = await loadCatalogue(plugins, scenario, { from: dirname(home), recorded });
+  return createLoaded(plugins, name, file, scenario, resolved);
 }
 
 interface LoadedFailure {
@@ -193,7 +197,7 @@ interface LoadedFailure {
  * @throws FailureFileError the file cannot be read, or only a test can repeat it
  * @throws ModuleError its program cannot be loaded, or it names something that no longer exists
  */
-export async function loadFailure(file: string): Promise<LoadedFailure> {
+export async function loadFailure(plugins: Plugins, file: string): Promise<LoadedFailure> {
   const failure = await readFailure(file);
   const { scenario, seed, violations, test } = failure;
   if (test !== undefined) {
@@ -218,7 +222,7 @@ export async function loadFailure(file: string): Promise<LoadedFailure> {
     const hint = `replay it in the directory from which ${scenario.owner === undefined ? scenario.file : 'its test'} was run`;
     throw new ModuleError([{ file, code: 'not-found', message, hint }]);
   }
-  const asRecorded = await loadFromValue(scenario.name, home, value, failure.services);
+  const asRecorded = await loadFromValue(plugins, scenario.name, home, value, failure.services);
   const compared = {
     ...failure,
     changedFiles: changedFiles(failure.program.files, asRecorded.module ?? '.'),
@@ -228,7 +232,7 @@ export async function loadFailure(file: string): Promise<LoadedFailure> {
     !hasSameProgram(compared, asRecorded) &&
     Object.values(asRecorded.services ?? {}).some(({ replies }) => replies);
   const original = needsServers
-    ? await loadFromValue(scenario.name, home, value).catch(() => asRecorded)
+    ? await loadFromValue(plugins, scenario.name, home, value).catch(() => asRecorded)
     : asRecorded;
   const problems = missingFrom(original.catalogue, value).map((details): Problem => ({ file, ...details }));
   if (problems.length > 0) throw new ModuleError(problems);
@@ -290,17 +294,22 @@ function homeOf({ scenario: { file, value } }: Failure, failureFile: string): st
 /** One of the files that the machines run. Undefined if everything is built in. */
 const programPath = ({ machines }: Scenario): string | undefined => pathsOf(machines)[0];
 
-async function loadFailureAsScenario(file: string, set: readonly string[]): Promise<Loading> {
+async function loadFailureAsScenario(
+  plugins: Plugins,
+  file: string,
+  set: readonly string[],
+): Promise<Loading> {
   if (set.length > 0) {
     const message = '--set cannot change a failure file';
     const hint = 'use skerry keep to save it as a scenario that you can edit';
     return { ok: false, problems: [{ file, code: 'unsupported', message, hint }] };
   }
-  const { failure, ...runs } = await loadFailure(file);
+  const { failure, ...runs } = await loadFailure(plugins, file);
   const original = { ...runs.original, name: nameOf(file), file };
   const { shrunk } = failure;
   if (shrunk === undefined) return { ok: true, loaded: original };
   const scenario = withEvidenceOf(
+    original.catalogue,
     asRegression(shrunk.scenario, shrunk.check, original.catalogue),
     shrunk.violations[0]!,
   );
@@ -308,6 +317,7 @@ async function loadFailureAsScenario(file: string, set: readonly string[]): Prom
 }
 
 export async function createLoaded(
+  plugins: Plugins,
   name: string,
   file: string,
   scenario: Scenario,
@@ -319,6 +329,7 @@ export async function createLoaded(
     file,
     scenario,
     catalogue,
+    plugins,
     hash: sha256(JSON.stringify(scenario)),
     ...(module && { module: module.file }),
     scenarioFiles: [file],

@@ -45,7 +45,7 @@ export async function playgroundOf(protocol: string, set: readonly string[]): Pr
   if (!usual.ok) return usual;
   const opening = openingOf(usual.scenario);
   if (opening === undefined)
-    return { ok: true, loaded: await loadFromValue(protocol, protocol, usual.scenario) };
+    return { ok: true, loaded: await loadFromValue([], protocol, protocol, usual.scenario) };
   const opened = { ...opening.settings, ...classroomSettings[protocol] };
   // Naming a check replaces those that the protocol guarantees, so the two lists are read separately.
   const [guaranteed, tested] = [read(opened), read({ checks: [opening.limit], ...opened })];
@@ -54,12 +54,15 @@ export async function playgroundOf(protocol: string, set: readonly string[]): Pr
   const checks = [...guaranteed.scenario.checks, ...tested.scenario.checks].filter(
     ({ name }, index, all) => all.findIndex((other) => other.name === name) === index,
   );
-  return { ok: true, loaded: await loadFromValue(protocol, protocol, { ...guaranteed.scenario, checks }) };
+  return {
+    ok: true,
+    loaded: await loadFromValue([], protocol, protocol, { ...guaranteed.scenario, checks }),
+  };
 }
 
 /** The default scenario for the module of a user's protocol. */
 export const playgroundOfModule = (file: string, set: readonly string[]): Promise<Loading> =>
-  loadScenario(file, { set, draft: readValue({ protocol: `./${basename(file)}` }, file) });
+  loadScenario([], file, { set, draft: readValue({ protocol: `./${basename(file)}` }, file) });
 
 const calmWorkload = { clients: 2, keys: 2, rate: 4 };
 

@@ -4,16 +4,18 @@ import { type Catalogue, withBuiltIn } from '../../engine/scenario/catalogue/cat
 import type { Module } from '../../engine/scenario/catalogue/module.ts';
 import type { Workload } from '../../engine/scenario/catalogue/workload.ts';
 import type { Programs } from '../../engine/scenario/index.ts';
-
-import * as registered from '../../plugins.ts';
+import type { GuidePlugin } from '../findings/sources.ts';
 
 /** What loading a scenario asks of a plug-in. */
-export interface LoadablePlugin {
+export interface LoadablePlugin extends GuidePlugin {
   /** @param programs not validated yet, if they come from a file */
   isNeededBy(programs: Programs): boolean;
-  /** Adds its hooks to findings, sweeps and reports in this thread, and resolves with what it adds to catalogues. */
+  /** Resolves with what it adds to catalogues. Its entry in their `plugins` also has its hooks for findings and sweeps. */
   load(): Promise<PluginModule>;
 }
+
+/** The plug-ins that a scenario may need. An entry point names them, and hands them down. */
+export type Plugins = readonly LoadablePlugin[];
 
 interface PluginModule extends Module {
   /** Gives a built-in workload further keys, or returns it unchanged. */
@@ -21,9 +23,13 @@ interface PluginModule extends Module {
 }
 
 /** The catalogue with the plug-ins that a scenario needs. Without `programs`, with all of them. */
-export async function withPlugins(catalogue: Catalogue, programs?: Programs): Promise<Catalogue> {
+export async function withPlugins(
+  plugins: Plugins,
+  catalogue: Catalogue,
+  programs?: Programs,
+): Promise<Catalogue> {
   let extended = catalogue;
-  for (const plugin of Object.values<LoadablePlugin>(registered)) {
+  for (const plugin of plugins) {
     if (programs !== undefined && !plugin.isNeededBy(programs)) continue;
     const { extendWorkload, ...module } = await plugin.load();
     if (module.plugins?.some((known) => catalogue.plugins.includes(known))) continue;

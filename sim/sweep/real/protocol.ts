@@ -39,7 +39,7 @@ export async function chooseProtocol(
   written: string,
 ): Promise<{ readonly ok: true; readonly chosen: Chosen } | Wrong> {
   if (/\.(ya?ml|json)$/.test(written)) return chooseSystem(written);
-  const { catalogue } = await loadCatalogue({ machines: shortForm(written) });
+  const { catalogue } = await loadCatalogue([], { machines: shortForm(written) });
   const name = spelledAsKnown(written, catalogue.protocols.keys());
   const protocol = catalogue.protocols.get(name);
   if (protocol !== undefined) return { ok: true, chosen: { name, protocol, catalogue } };
@@ -48,7 +48,7 @@ export async function chooseProtocol(
 }
 
 async function chooseSystem(file: string): ReturnType<typeof chooseProtocol> {
-  const loading = await loadScenario(file);
+  const loading = await loadScenario([], file);
   if (!loading.ok) throw new ModuleError(loading.problems);
   const { catalogue, scenario } = loading.loaded;
   if (unnamed in scenario.machines) {

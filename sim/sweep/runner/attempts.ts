@@ -101,7 +101,11 @@ const asJudged = ({ failure }: Sought, scenario: Scenario): Scenario =>
   isWarning(failure?.violations[0] ?? {}) ? { ...scenario, warnings: 'fail' } : scenario;
 
 /** What a run shows of the saved failure, going by its symptoms alone. */
-export function sightingIn(subject: Sought, { scenario }: Loaded, outcome: Outcome): FailureSighting {
+export function sightingIn(
+  subject: Sought,
+  { scenario, catalogue }: Loaded,
+  outcome: Outcome,
+): FailureSighting {
   if (outcome.verdict === 'passed') return 'none';
   if (outcome.verdict === 'inconclusive') {
     // The few operations of a test may show too little after a fix. Its other timings, which have probes, decide then.
@@ -114,7 +118,7 @@ export function sightingIn(subject: Sought, { scenario }: Loaded, outcome: Outco
   }
   if (hasOnlyWarnings(asJudged(subject, scenario), outcome)) return 'none';
   const saved = savedViolationOf(subject);
-  return saved === undefined ? 'same' : sightingInFailed(outcome, saved);
+  return saved === undefined ? 'same' : sightingInFailed(catalogue, outcome, saved);
 }
 
 /** The result of trying a run with other timings, until one shows the saved failure. */

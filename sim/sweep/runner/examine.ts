@@ -172,7 +172,8 @@ async function runScript(
   options: Examination,
 ): Promise<Outcome | undefined> {
   const [seed, ending] = [loaded.scenario.seeds[0]!, options.finalDeadline()];
-  if (!restsOnLongRuns(found) && ending === undefined) return runFully(loaded, seed, options);
+  if (!restsOnLongRuns(loaded.catalogue, found) && ending === undefined)
+    return runFully(loaded, seed, options);
   const result = await runUntil(
     ending,
     loaded,
@@ -260,7 +261,7 @@ async function save(loaded: Loaded, finding: Finding, options: Examination): Ret
   // Without this option, `replay` would shrink the run and show something other than this report.
   const staysWhole = shrink.what === 'nothing' || isTooSlowToShrink(loaded, finding.outcome, options);
   const asShown = staysWhole && !loaded.isRealTime && finding.shrunk === undefined ? ' --no-shrink' : '';
-  const unsaved = { replay: seedCommand(loaded, seed) + asShown, ...sourcesOf(finding) };
+  const unsaved = { replay: seedCommand(loaded, seed) + asShown, ...sourcesOf(finding, loaded.plugins) };
   const isRepeatable = verdict === 'failed' && finding.repeatedAs === undefined;
   if (loaded.scenario.regression !== undefined || !isRepeatable) return unsaved;
   const unrecorded = options.unrecorded.get(finding.outcome);

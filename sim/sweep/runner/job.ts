@@ -7,6 +7,7 @@ import { runGuarded } from '../../sandbox/harness/guarded.ts';
 import { tuneCollector } from '../../sandbox/threads/collector.ts';
 import type { JobContext } from '../../sandbox/threads/job.ts';
 import { loadCatalogue, type Resolved } from '../load/catalogue.ts';
+import type { Plugins } from '../load/plugins.ts';
 import { FirstCalls } from './coverage/first-calls.ts';
 import type { CoverageMeter } from './coverage/meter.ts';
 import type { Job, JobResult, Shared } from './job-data.ts';
@@ -28,12 +29,12 @@ let meter: CoverageMeter | undefined;
 let firstCalls: FirstCalls | undefined;
 const liveSlot = new LiveSlot();
 
-export async function work(job: Job, context: JobContext): Promise<JobResult> {
+export async function work(plugins: Plugins, job: Job, context: JobContext): Promise<JobResult> {
   if (job.live === undefined) await liveSlot.clear();
   if (job.findsCode) {
     firstCalls ??= new FirstCalls();
     const { findsCode: _, ...rest } = job;
-    const result = await work(rest, context);
+    const result = await work(plugins, rest, context);
     const newCode = firstCalls.take();
     return newCode.length === 0 ? result : { ...result, newCode };
   }
@@ -46,7 +47,7 @@ export async function work(job: Job, context: JobContext): Promise<JobResult> {
   if (executed !== undefined) Reflect.deleteProperty(globalThis, activeMutant);
   const key = shared.programs ?? shared;
   if (loaded?.key !== key)
-    loaded = { key, fileLog: startFileLog(shared.module ?? '.'), resolved: resolvedOf(shared) };
+    loaded = { key, fileLog: startFileLog(shared.module ?? '.'), resolved: resolvedOf(plugins, shared) };
   const { catalogue, module, realTime } = await loaded.resolved;
   if (executed !== undefined) {
     Reflect.set(globalThis, activeMutant, (mutant: number) => {
@@ -69,8 +70,11 @@ export async function work(job: Job, context: JobContext): Promise<JobResult> {
   return job.coverage ? { ...result, coverage: measured || meter!.lines(module) } : result;
 }
 
-const resolvedOf = async ({ scenario, module, services, executed }: Shared): Promise<Resolved> =>
-  loadCatalogue(scenario, {
+const resolvedOf = async (
+  plugins: Plugins,
+  { scenario, module, services, executed }: Shared,
+): Promise<Resolved> =>
+  loadCatalogue(plugins, scenario, {
     module,
     recorded: services,
     plant: executed && (await import('./mutation/mutants.ts')).plantMutants,

@@ -33,26 +33,28 @@ import { fileTrouble, UsageError } from '../../platform/usage-error.ts';
 import type { AcceptedFindings } from '../findings/accepted-findings.ts';
 import { filesOf } from '../findings/failure-file.ts';
 import { identify, isSameFinding } from '../findings/identity.ts';
+import type { FindingSubject } from '../findings/subject.ts';
 import { standingOf, withRenames, withSeedsOf } from '../findings/triage.ts';
-import { withPlugins } from '../load/plugins.ts';
-import { conclusionOf, sweepPlugins } from './plugin.ts';
+import { type Plugins, withPlugins } from '../load/plugins.ts';
+import { conclusionOf, sweepPluginsOf } from './plugin.ts';
 import { readReport } from './report-file.ts';
 import { SpillFile } from './spill-file.ts';
 
 /** @throws UsageError a file is no report, or the reports do not belong together */
 export async function mergeReports(
+  plugins: Plugins,
   paths: readonly string[],
   acceptedFindings: AcceptedFindings,
-): Promise<{ readonly results: Result[]; readonly writer: string }> {
+): Promise<{ readonly results: Result[]; readonly writer: string; readonly catalogue: Catalogue }> {
   const merger = new Merger();
   let [catalogue, writer] = [builtIn, version()];
   for (const path of paths) {
     const report = await reportIn(path);
     writer = report.version;
-    for (const { origin } of report.sweeps) catalogue = await withPlugins(catalogue, origin!.value);
+    for (const { origin } of report.sweeps) catalogue = await withPlugins(plugins, catalogue, origin!.value);
     merger.add(path, report);
   }
-  return { results: merger.results(acceptedFindings, catalogue), writer };
+  return { results: merger.results(acceptedFindings, catalogue), writer, catalogue };
 }
 
 async function reportIn(path: string): Promise<JsonReport> {
@@ -213,17 +215,19 @@ class MergedSweep {
       expected.size,
       ...sweeps.map((sweep) => (sweep.stopped === undefined ? 0 : sweep.seedsAsked)),
     );
+    const subject = { name, file, scenario, catalogue };
     const findings = distinctFindings(
+      subject,
       inOrder(this.#findings).map(({ isOpen: _, ...finding }) => ({
         ...finding,
-        ...identify({ file, scenario }, finding, acceptedFindings),
+        ...identify(subject, finding, acceptedFindings),
       })),
     ).sort(byImportance);
     const conclusion = conclusionOf({
-      subject: { name, file, scenario },
+      subject,
       outcomes,
       findings,
-      found: methodResults && sweepPlugins[0]?.foundIn(methodResults),
+      found: methodResults && sweepPluginsOf(catalogue)[0]?.foundIn(methodResults),
       acceptedFindings: origin.overrides ? undefined : acceptedFindings,
     });
     const facts = {
@@ -246,7 +250,7 @@ class MergedSweep {
       wallMs: sweeps.reduce((sum, { wallMs }) => sum + wallMs, 0),
       seedsAsked,
       ...(stopped && finishedAmong(outcomes).length < seedsAsked && { stopped }),
-      findings: withRenames({ file, scenario }, findings, acceptedFindings),
+      findings: withRenames(subject, findings, acceptedFindings),
       nondeterministic: [...this.#nondeterministic.values()].sort((left, right) =>
         byNumber(left.seed, right.seed),
       ),
@@ -260,7 +264,7 @@ class MergedSweep {
 }
 
 /** The smallest failure of each bug. One that was not shrunk adds nothing to a shrunk one with the same symptom. */
-function distinctFindings(all: readonly ReportedFinding[]): ReportedFinding[] {
+function distinctFindings(subject: FindingSubject, all: readonly ReportedFinding[]): ReportedFinding[] {
   const kept: ReportedFinding[] = [];
   for (const finding of all.toSorted(bySize)) {
     const standsFor = ({ shrunk, cause, accepted }: ReportedFinding) =>
@@ -268,7 +272,7 @@ function distinctFindings(all: readonly ReportedFinding[]): ReportedFinding[] {
       finding.shrunk === undefined &&
       cause?.name === finding.cause?.name &&
       !accepted;
-    const at = kept.findIndex((other) => isSameFinding(other, finding) || standsFor(other));
+    const at = kept.findIndex((other) => isSameFinding(subject, other, finding) || standsFor(other));
     if (at < 0) kept.push(finding);
     else kept[at] = withSeedsOf(kept[at]!, finding);
   }

@@ -12,7 +12,7 @@ import { seedsOf } from '../../engine/search/seeds.ts';
 import { mayHideViolation } from '../../engine/verdict/reason.ts';
 import type { AcceptedFindings } from '../findings/accepted-findings.ts';
 import { looksTolerated } from '../findings/identity.ts';
-import { findingsPlugins } from '../findings/plugin.ts';
+import { findingsPluginsOf } from '../findings/plugin.ts';
 import { type Loaded, loadScenario } from '../load/load.ts';
 import {
   type AttemptOptions,
@@ -69,7 +69,7 @@ export async function searchScenario(
 async function originOf({ loaded, failure }: NamedRun): Promise<Loaded | undefined> {
   if (failure !== undefined) return { ...loaded, scenario: failure.scenario.value };
   const base = loaded.scenarioFiles.slice(1).find((file) => /\.(ya?ml|json)$/.test(file));
-  const loading = base === undefined ? undefined : await loadScenario(base);
+  const loading = base === undefined ? undefined : await loadScenario(loaded.plugins, base);
   return loading?.ok ? loading.loaded : undefined;
 }
 
@@ -143,6 +143,6 @@ function whySeedsAreInconclusive(loaded: Loaded, outcomes: readonly Outcome[]): 
     reason.type === 'inconclusive-seeds'
       ? isNoneJudged || reason.first.reasons.some((ofRun) => mayHideViolation(ofRun))
       : hidingReasons.includes(reason.type) ||
-        findingsPlugins.some((plugin) => plugin.hidingReasons.includes(reason.type)),
+        findingsPluginsOf(loaded.catalogue).some((plugin) => plugin.hidingReasons.includes(reason.type)),
   );
 }

@@ -27,7 +27,7 @@ import { runTwice } from './difference.ts';
 import { postGain } from './gains.ts';
 import type { Job, JobResult } from './job-data.ts';
 import { SharedShrinkProgress } from './job-data.ts';
-import { sweepPlugins } from './plugin.ts';
+import { sweepPluginsOf } from './plugin.ts';
 import { RunMemory } from './run-memory.ts';
 import type { JobRunner } from './worker-pool.ts';
 
@@ -64,7 +64,7 @@ async function resultOf(
     return { outcome, ...(record && outcome.verdict === 'passed' && { orderCounts: orderCountsIn(record) }) };
   }
   if (job.inspection !== undefined) {
-    const { inspection, found } = await sweepPlugins[0]!.inspect(job.inspection);
+    const { inspection, found } = await sweepPluginsOf(program.catalogue)[0]!.inspect(job.inspection);
     return { outcome: await runs.simulate(scenario, seed, () => ({ ...settings, inspection })), found };
   }
   if (job.shrink !== undefined && realTime === undefined) return shrinkJob(job.shrink, program, runs);

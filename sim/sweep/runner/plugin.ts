@@ -1,7 +1,7 @@
 /** What a plug-in can add to the sweep of a scenario. */
 
 import type { ReportedFinding } from '../../../reports/index.ts';
-import type { Outcome, RunSettings, Scenario, Sweep } from '../../engine/index.ts';
+import type { Catalogue, Outcome, RunSettings, Scenario, Sweep } from '../../engine/index.ts';
 import type { TrialInspection } from '../../engine/run/drivers/trial.ts';
 import type { SweepFacts } from '../../engine/search/sweep-result.ts';
 import type { AcceptedFindings } from '../findings/accepted-findings.ts';
@@ -51,9 +51,10 @@ export interface Conclusion {
   applyTo<Judged extends Pick<Sweep, 'reasons'>>(sweep: Judged): Judged;
 }
 
-/** A plug-in adds itself when it is loaded. */
-export const sweepPlugins: SweepPlugin[] = [];
+/** The hooks of the plug-ins that a scenario has loaded. */
+export const sweepPluginsOf = ({ plugins }: Catalogue): SweepPlugin[] =>
+  plugins.flatMap((plugin) => (plugin as { readonly sweeps?: SweepPlugin }).sweeps ?? []);
 
 /** The conclusion of the first plug-in that has one. */
 export const conclusionOf = (sweep: FinishedSweep): Conclusion | undefined =>
-  sweepPlugins.flatMap((plugin) => plugin.conclude(sweep) ?? [])[0];
+  sweepPluginsOf(sweep.subject.catalogue).flatMap((plugin) => plugin.conclude(sweep) ?? [])[0];

@@ -79,7 +79,9 @@ export class FailurePreview {
     violations: [violation],
   }: Outcome): { readonly finding: Finding; readonly file: string } | undefined {
     const outcome = this.#saved?.finding.outcome;
-    return outcome?.seed === seed && violation && resembles(violation, outcome.violations[0]!)
+    return outcome?.seed === seed &&
+      violation &&
+      resembles(this.#loaded.catalogue, violation, outcome.violations[0]!)
       ? this.#saved
       : undefined;
   }

@@ -18,7 +18,8 @@ export async function withReplies(
   signal?: AbortSignal,
 ): Promise<Servers | undefined> {
   // The replies of several long runs would fill megabytes.
-  if (loaded.services === undefined || restsOnLongRuns(finding.outcome.violations[0])) return loaded.services;
+  if (loaded.services === undefined || restsOnLongRuns(loaded.catalogue, finding.outcome.violations[0]))
+    return loaded.services;
   // A seed of many experiments is never replayed. The script of its finding stands alone.
   const runs = finding.outcome.methodResults?.scripts
     ? []

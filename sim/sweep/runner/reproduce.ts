@@ -180,7 +180,10 @@ interface Search {
 async function searchFor(subject: NamedRun, options: ReproduceOptions): Promise<Search> {
   const { loaded, seed, failure, hasSeed } = subject;
   const kept = failure?.shrunk;
-  const small = kept && { ...loaded, scenario: withEvidenceOf(kept.scenario, kept.violations[0]!) };
+  const small = kept && {
+    ...loaded,
+    scenario: withEvidenceOf(loaded.catalogue, kept.scenario, kept.violations[0]!),
+  };
   const shrunk = kept && small && (await attempt(subject, small, kept.seed, options));
   const original = needsOriginal(subject, shrunk, options)
     ? await unlessInterrupted(attempt(subject, loaded, seed, options), options)

@@ -5,7 +5,6 @@ import {
   judgeSweep,
   type Nondeterminism,
   type Outcome,
-  type Scenario,
   type SeedRequest,
   type Violation,
 } from '../../engine/index.ts';
@@ -29,7 +28,7 @@ import { type ExamineListener, type ExamineOptions, examinerOf, isWorthShrinking
 import { asExplored, explore } from './explore.ts';
 import { runFully } from './one-run.ts';
 import { callingThread } from './perform.ts';
-import { conclusionOf, sweepPlugins } from './plugin.ts';
+import { conclusionOf, sweepPluginsOf } from './plugin.ts';
 import { type CallOff, FailurePreview } from './preview.ts';
 import { RunnerError } from './runner-error.ts';
 import { savedSeedsOf } from './saved-seeds.ts';
@@ -111,7 +110,7 @@ export async function* runScenarios(
 ): AsyncGenerator<{ readonly loaded: Loaded; readonly result: Result }> {
   const { changesMax, deadline } = plan;
   const countsLines =
-    plan.coverage || (plan.countsLines && targets.some(({ loaded }) => countsLinesOf(loaded.scenario)));
+    plan.coverage || (plan.countsLines && targets.some(({ loaded }) => countsLinesOf(loaded)));
   const found = new Map<Loaded, object | undefined>();
   for (const { loaded } of targets)
     if (!plan.signal?.aborted)
@@ -139,8 +138,8 @@ export async function* runScenarios(
   }
 }
 
-const countsLinesOf = (scenario: Scenario): boolean =>
-  sweepPlugins.some((plugin) => plugin.countsLines(scenario));
+const countsLinesOf = ({ scenario, catalogue }: Loaded): boolean =>
+  sweepPluginsOf(catalogue).some((plugin) => plugin.countsLines(scenario));
 
 const endOfSweeps = ({ signal, deadline }: Plan): AbortSignal =>
   AbortSignal.any([signal ?? [], deadline?.endOfSweeps ?? []].flat());
@@ -236,7 +235,7 @@ async function sweepScenario(
     untilFailure:
       scenario.expect.verdict === 'failed' && plan.bail !== false && !plan.coverage && !plan.checkDeterminism,
     isTolerated,
-    ...(plan.countsLines && !plan.coverage && countsLinesOf(scenario) && { coverage: 'lines' as const }),
+    ...(plan.countsLines && !plan.coverage && countsLinesOf(loaded) && { coverage: 'lines' as const }),
     whole:
       asked === undefined
         ? isOneRun

@@ -12,7 +12,7 @@ import type { Loaded } from '../load/load.ts';
 import { learntFileOf } from '../load/scenario-files.ts';
 import type { Job, JobResult } from './job-data.ts';
 import { type OneRunOptions, runOne, runUntil } from './one-run.ts';
-import { sweepPlugins } from './plugin.ts';
+import { sweepPluginsOf } from './plugin.ts';
 
 interface TrialOptions extends OneRunOptions {
   /** Is called if the trial has used up the events that the scenario allows, and so has shown nothing. */
@@ -38,7 +38,7 @@ export async function tryWorkload(
   if (uses !== undefined && isOwn && !loaded.isRealTime) await tryClient(loaded, options);
   if (tryOut === undefined) return undefined;
   const job: Job = { seed: 'trial', settings: { isTrial: true } };
-  const inspections = sweepPlugins.flatMap((plugin) => plugin.inspectionsFor(loaded));
+  const inspections = sweepPluginsOf(loaded.catalogue).flatMap((plugin) => plugin.inspectionsFor(loaded));
   let result: JobResult | undefined;
   for (const each of inspections.length === 0
     ? [job]

@@ -2,7 +2,7 @@
 
 import { callsFunctions } from '../../engine/scenario/cluster.ts';
 import { runsProcesses } from '../../engine/scenario/machines/spec.ts';
-import { runsFromSource } from '../../platform/installation.ts';
+import { entryFolder, runsFromSource } from '../../platform/installation.ts';
 import { type Batch, WorkerError, Workers } from '../../sandbox/threads/workers.ts';
 import type { Loaded } from '../load/load.ts';
 import { abortedOutcome } from './aborted.ts';
@@ -12,7 +12,7 @@ import { SharedStudy } from './shared-study.ts';
 
 /** Workers that run simulations. */
 export const startWorkers = (memoryMb = memoryMbOf.protocols): Workers =>
-  new Workers(new URL(runsFromSource ? './job.ts' : './job.js', import.meta.url), { memoryMb });
+  new Workers(new URL(runsFromSource ? './job.ts' : './job.js', entryFolder), { memoryMb });
 
 /** Jobs of one scenario. A job that ends without a result has the outcome of an aborted run. */
 export interface JobBatch extends Omit<Batch<Job, JobResult>, 'shared' | 'onAborted'> {

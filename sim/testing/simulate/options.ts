@@ -10,11 +10,11 @@ import { createCatalogue } from '../../engine/scenario/catalogue/catalogue.ts';
 import { defineWorkload } from '../../engine/scenario/catalogue/workload.ts';
 import { objectsProtocol } from '../../engine/scenario/machines/objects.ts';
 import { readValue } from '../../engine/scenario/notation/source.ts';
-import { loadCatalogue } from '../../sweep/load/catalogue.ts';
+import { builtInCatalogue } from '../../sweep/load/catalogue.ts';
 import { withBases } from '../../sweep/load/drafts.ts';
 import type { Loaded } from '../../sweep/load/load.ts';
 import { type InputOptions, ScenarioError, type ScenarioValue } from '../input.ts';
-import type { TestLocation } from '../location.ts';
+import type { TestCall } from '../location.ts';
 import type {
   CheckEntry,
   ObjectWorkload,
@@ -202,10 +202,10 @@ const forObjects = (kind: FaultName) =>
 
 /** Each part is imported on first use: loading the built-in catalogue takes longer than a hundred small runs. */
 async function catalogueOfObjects({ workload, checks }: AnyOptions): Promise<Catalogue> {
-  const { catalogue } =
+  const catalogue =
     (workload ?? checks) === undefined
-      ? { catalogue: createCatalogue({ models: [modelNamed('kv')] }) }
-      : await loadCatalogue({});
+      ? createCatalogue({ models: [modelNamed('kv')] })
+      : await builtInCatalogue();
   const protocols = new Map(catalogue.protocols).set(objectsProtocol.name, objectsProtocol);
   if (workload === undefined) return { ...catalogue, protocols };
   const { workloadsForPrograms } = await import('../../programs/functions/workloads.ts');
@@ -216,7 +216,7 @@ async function catalogueOfObjects({ workload, checks }: AnyOptions): Promise<Cat
 }
 
 /** @throws ScenarioError if the options are invalid */
-export async function loadSystem(location: TestLocation, options: AnyOptions): Promise<Loaded> {
+export async function loadSystem(location: TestCall, options: AnyOptions): Promise<Loaded> {
   const { faults, checks, workload, scenario } = options;
   const kinds = scenario === undefined ? (faults ?? faultsDefault).map(forObjects) : faults;
   const common = {

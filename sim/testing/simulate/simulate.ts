@@ -1,71 +1,20 @@
-/** The function `simulate`. **Read this file first.** */
+/** What a call of `simulate` does. **Read this file first.** */
 import { currentHeartbeat } from '../../sandbox/guards/pump.ts';
 import { type CurrentTest, currentTest, mustBeAwaited } from '../current-test.ts';
-import { calledByTest, warnOnce } from '../exits.ts';
-import type { TestLocation } from '../location.ts';
-import type { ObjectWorkloadName, ProtocolChoice, ServerOf } from '../names/types.ts';
+import { warnOnce } from '../exits.ts';
+import type { TestCall } from '../location.ts';
 import { identityOf, SavedFailures } from '../saved-failures.ts';
 import { seedsFor } from '../seeds.ts';
 import { BodySearch } from './body-search.ts';
-import {
-  type AnyOptions,
-  checkOptions,
-  type DrivenOptions,
-  faultsDefault,
-  loadSystem,
-  type Options,
-  type ScenarioOptions,
-  withKnownSpelling,
-} from './options.ts';
+import { type AnyOptions, checkOptions, faultsDefault, loadSystem, withKnownSpelling } from './options.ts';
 import { callingProperty } from './property.ts';
 import { Runner } from './runner.ts';
 import type { Search } from './search.ts';
 import { SimulatedTest, type TestParts } from './simulated-test.ts';
-import type { ScenarioSim, Sim } from './types.ts';
+import type { Sim } from './types.ts';
 import { WorkloadSearch } from './workload-search.ts';
 
-/**
- * Runs `body` once for each seed, in virtual time and under random faults, and rejects at the first run that fails. Modules belong to
- * the test runner, so mocks, spies and coverage work as usual.
- *
- * A failure is saved in `__skerry__` beside the test, and then shrunk. From then on it runs first, and while it fails it is the only run.
- *
- * Inside a property of fast-check, each call runs one seed. If that asks for faults and none takes effect, its values are discarded.
- *
- * @example
- * import assert from 'node:assert';
- * import { simulate } from 'skerry/sim';
- *
- * await simulate(async (sim) => {
- *   const [db] = await sim.machines('db', 1, (m) => ({ add: (id: string) => m.storage.set(id, true).size }));
- *   const add = (id: string): Promise<number> => db.add(id).catch(() => add(id));
- *   const [app] = await sim.machines('app', 1, () => ({ add }));
- *   assert.equal(await app.add('a'), 1);
- * });
- *
- * @throws SimulationError if a run fails, or the runs prove too little. If the test has thrown an error, the message begins with that.
- * @throws ScenarioError if the options are invalid.
- */
-export function simulate(body: (sim: Sim) => unknown): Promise<void>;
-/** With a `workload`, the body only starts the machines, and returns the handles that the workload's clients call. */
-export function simulate<Name extends ObjectWorkloadName>(
-  options: DrivenOptions<Name>,
-  body: (sim: Sim) => Promise<ServerOf<Name> | readonly ServerOf<Name>[]>,
-): Promise<void>;
-/** With a `scenario`, the body also gets its protocol, or its programs and databases. */
-export function simulate<const Protocol extends ProtocolChoice = string>(
-  options: ScenarioOptions<Protocol>,
-  body: (sim: ScenarioSim) => unknown,
-): Promise<void>;
-export function simulate(
-  options: Options & { workload?: never; scenario?: never },
-  body: (sim: Sim) => unknown,
-): Promise<void>;
-export function simulate(...given: unknown[]): Promise<void> {
-  return calledByTest((location) => simulateAt(location, given));
-}
-
-async function simulateAt(location: TestLocation, given: readonly unknown[]): Promise<void> {
+export async function simulateAt(location: TestCall, given: readonly unknown[]): Promise<void> {
   const [options, body] = typeof given[0] === 'function' ? [{}, given[0]] : given;
   if (typeof body !== 'function' || typeof options === 'string' || typeof given.at(-1) !== 'function')
     throw new TypeError(
@@ -86,7 +35,7 @@ async function simulateAt(location: TestLocation, given: readonly unknown[]): Pr
 
 /** @throws ScenarioError if the options are invalid */
 export async function prepare(
-  location: TestLocation,
+  location: TestCall,
   test: CurrentTest,
   written: AnyOptions,
   body: (sim: never) => unknown,

@@ -5,7 +5,8 @@ import { buildCounterexample, type Counterexample, type Outcome } from '../../..
 import { focusedOn } from '../../../sim/engine/run/judging/causes.ts';
 import { sizeOf } from '../../../sim/engine/search/shrink/shrunk.ts';
 import { runGuarded } from '../../../sim/sandbox/harness/guarded.ts';
-import { type Loaded, loadScenario } from '../../../sim/sweep/load/load.ts';
+import type { Loaded } from '../../../sim/sweep/load/load.ts';
+import { loadScenario } from '../../load.ts';
 
 const folder = 'test/bench/causes/failures';
 

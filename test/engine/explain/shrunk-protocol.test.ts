@@ -3,7 +3,7 @@ import { expect, test } from 'vitest';
 import { buildCounterexample, type Scenario, shrink, type Trial } from '../../../sim/engine/index.ts';
 import { withSinglePackets } from '../../../sim/engine/search/shrink/single-packets.ts';
 import { runGuarded } from '../../../sim/sandbox/harness/guarded.ts';
-import { loadScenario } from '../../../sim/sweep/load/load.ts';
+import { loadScenario } from '../../load.ts';
 
 const loading = await loadScenario('test/bench/protocols/tuning/isr/proofs/pending-member-ignored.yaml');
 if (!loading.ok) throw new Error(JSON.stringify(loading.problems));

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { startUpLines } from '../../../reports/terminal/unhealthy.ts';
 import { runGuarded } from '../../../sim/sandbox/harness/guarded.ts';
-import { loadScenario } from '../../../sim/sweep/load/load.ts';
+import { loadScenario } from '../../load.ts';
 import { printedBy, projectOf, simulated } from '../../programs/process/projects.ts';
 
 const server = (handler = 'response.end()') => `require('http').createServer((_, response) => ${handler})`;

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import type { Host } from '../../../protocols/host.ts';
 import { defineInvariant, type Protocol } from '../../../sim/main.ts';
-import { loadInput } from '../../../sim/testing/input.ts';
+import { loadInput } from '../../load.ts';
 import { check, checkBody } from '../../results.ts';
 
 const protocol: Protocol = {

@@ -6,7 +6,7 @@ import { isCluster } from '../../../sim/engine/scenario/cluster.ts';
 import { runsProcesses, shortForm } from '../../../sim/engine/scenario/machines/spec.ts';
 import { systemOf } from '../../../sim/engine/scenario/machines/system.ts';
 import type { ScenarioValue } from '../../../sim/main.ts';
-import { loadInput } from '../../../sim/testing/input.ts';
+import { loadInput } from '../../load.ts';
 import { projectOf } from '../../programs/process/projects.ts';
 import { check } from '../../results.ts';
 

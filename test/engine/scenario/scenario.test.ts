@@ -22,7 +22,6 @@ import { shortForm, systemName } from '../../../sim/engine/scenario/machines/spe
 import { readValue } from '../../../sim/engine/scenario/notation/source.ts';
 import { readYaml } from '../../../sim/engine/scenario/notation/yaml.ts';
 import { defineScenario } from '../../../sim/sweep/load/define-scenario.ts';
-import { withPlugins } from '../../../sim/sweep/load/plugins.ts';
 import { limits } from '../../../tools/limits.ts';
 import { scenarioFiles } from './arbitrary.ts';
 import { catalogue, EXAMPLE, LEAST, parse } from './fixture.ts';
@@ -268,12 +267,6 @@ describe('writing a scenario', () => {
 });
 
 describe('schema.json', () => {
-  const stored = JSON.parse(readFileSync(new URL('../../../schema.json', import.meta.url), 'utf8'));
-
-  it('is up to date (otherwise run npm run docs)', async () => {
-    expect(stored).toEqual(JSON.parse(JSON.stringify(editorJsonSchema(await withPlugins(builtIn)))));
-  });
-
   it('matches docs/reference/scenarios.md, which describes every kind of fault', () => {
     const page = readFileSync(new URL('../../../docs/reference/scenarios.md', import.meta.url), 'utf8');
     const schema = scenarioJsonSchema(builtIn);

@@ -13,7 +13,7 @@ import type { Fault } from '../../../sim/engine/world/spec.ts';
 import type { ScenarioValue } from '../../../sim/main.ts';
 import { makePump } from '../../../sim/sandbox/guards/pump.ts';
 import { runGuarded } from '../../../sim/sandbox/harness/guarded.ts';
-import { loadInput } from '../../../sim/testing/input.ts';
+import { loadInput } from '../../load.ts';
 import { isRelease } from '../../release.ts';
 
 const pump = await makePump();

@@ -4,8 +4,8 @@ import { describe, expect, test } from 'vitest';
 import { seedsBetween } from '../../../sim/engine/search/seeds.ts';
 import { callingThread } from '../../../sim/sweep/runner/perform.ts';
 import { runScenarios } from '../../../sim/sweep/runner/scenarios.ts';
-import { loadInput } from '../../../sim/testing/input.ts';
 import { outcomeOf } from '../../determinism/runs.ts';
+import { loadInput } from '../../load.ts';
 
 const load = async (more: object) =>
   (await loadInput({ name: 'evidence', protocol: 'raft', nodes: 3, workload: { type: 'kv' }, ...more }, {}))

@@ -1,7 +1,7 @@
 /** With `+majorities`, a minority of the replicas may lose contact with only some roles. */
 import { expect, test } from 'vitest';
 import { runGuarded } from '../../../sim/sandbox/harness/guarded.ts';
-import { loadInput } from '../../../sim/testing/input.ts';
+import { loadInput } from '../../load.ts';
 import { isRelease } from '../../release.ts';
 
 /** The roles from which minorities were cut off: `b` for the other brokers, and `k` for the controller. */

@@ -6,7 +6,7 @@ import { isOfSingleFaults } from '../../../sim/engine/search/seed.ts';
 import { seedsBetween, seedsOf } from '../../../sim/engine/search/seeds.ts';
 import { singleFaultProgress } from '../../../sim/engine/search/single-fault-phase.ts';
 import type { ScenarioValue } from '../../../sim/main.ts';
-import { loadInput } from '../../../sim/testing/input.ts';
+import { loadInput } from '../../load.ts';
 import { outcome } from './outcomes.ts';
 import { store } from './single-faults/phase.ts';
 

@@ -2,8 +2,8 @@
 
 import { expect, test } from 'vitest';
 import { formatScenario, parseScenario } from '../../../sim/engine/index.ts';
-import { loadInput } from '../../../sim/testing/input.ts';
 import type { ScenarioSim } from '../../../sim/testing/simulate/types.ts';
+import { loadInput } from '../../load.ts';
 import { assertBody } from '../../results.ts';
 import { fixture, problemOf } from './scenarios.ts';
 import { routes, shop } from './shop.ts';

@@ -3,7 +3,7 @@ import { fileURLToPath } from 'node:url';
 import { expect, test } from 'vitest';
 import type { ScenarioValue } from '../../../sim/main.ts';
 import { runGuarded } from '../../../sim/sandbox/harness/guarded.ts';
-import { loadInput } from '../../../sim/testing/input.ts';
+import { loadInput } from '../../load.ts';
 
 const run = fileURLToPath(new URL('fixtures/cancellable.js', import.meta.url));
 const faults = [{ every: '70ms', client: { cancel: 'one-client' } }];

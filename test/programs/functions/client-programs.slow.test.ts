@@ -4,8 +4,8 @@ import { describe, expect, test } from 'vitest';
 import { firstDifference, planOf } from '../../../sim/engine/run/plan.ts';
 import type { ScenarioValue } from '../../../sim/main.ts';
 import { runGuarded } from '../../../sim/sandbox/harness/guarded.ts';
-import { loadInput } from '../../../sim/testing/input.ts';
 import { firstViolation } from '../../first-violation.ts';
+import { loadInput } from '../../load.ts';
 import { onceUnlessRelease } from '../../release.ts';
 import { check } from '../../results.ts';
 

@@ -4,7 +4,7 @@ import { describe, expect, test } from 'vitest';
 import type { RunOptions } from '../../../sim/engine/index.ts';
 import type { ScenarioValue } from '../../../sim/main.ts';
 import { runGuarded } from '../../../sim/sandbox/harness/guarded.ts';
-import { loadInput } from '../../../sim/testing/input.ts';
+import { loadInput } from '../../load.ts';
 
 const fixture = (path: string) => fileURLToPath(new URL(`${path}.js`, import.meta.url));
 

@@ -2,7 +2,7 @@
 import { expect, test } from 'vitest';
 import type { ScenarioValue } from '../../../sim/main.ts';
 import { runGuarded } from '../../../sim/sandbox/harness/guarded.ts';
-import { loadInput } from '../../../sim/testing/input.ts';
+import { loadInput } from '../../load.ts';
 import { canRunExecutables, compileText, withoutExecutables } from './executables.ts';
 
 test.skipIf(!canRunExecutables)(`a run counts its system calls (${withoutExecutables})`, async () => {

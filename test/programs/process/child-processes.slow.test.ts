@@ -5,8 +5,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterAll, describe, expect, test } from 'vitest';
-import { loadScenario } from '../../../sim/sweep/load/load.ts';
 import { sweep } from '../../../sim/sweep/runner/sweep.ts';
+import { loadScenario } from '../../load.ts';
 import { canRunExecutables } from '../linux/executables.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'skerry-children-'));

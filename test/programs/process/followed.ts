@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import type { RunHooks } from '../../../sim/engine/run/options.ts';
 import type { World } from '../../../sim/engine/world/world.ts';
 import { runGuarded } from '../../../sim/sandbox/harness/guarded.ts';
-import { loadScenario } from '../../../sim/sweep/load/load.ts';
+import { loadScenario } from '../../load.ts';
 import { projectOf } from './projects.ts';
 
 /** Loads a scenario, and returns a function that runs its first seed. `prepare` is called before the first event. */

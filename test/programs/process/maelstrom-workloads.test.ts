@@ -8,7 +8,7 @@ import { ParsedArgs } from '../../../sim/cli/command.ts';
 import { maelstromTest } from '../../../sim/cli/maelstrom/maelstrom.ts';
 import { formatScenario, workloadNames } from '../../../sim/cli/maelstrom/scenario.ts';
 import { runGuarded } from '../../../sim/sandbox/harness/guarded.ts';
-import { loadScenario } from '../../../sim/sweep/load/load.ts';
+import { loadScenario } from '../../load.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'skerry-workloads-'));
 afterAll(() => rmSync(folder, { recursive: true }));

@@ -7,7 +7,7 @@ import { fileURLToPath } from 'node:url';
 import { afterAll, describe, expect, test } from 'vitest';
 import type { Outcome } from '../../../sim/engine/index.ts';
 import { shortForm } from '../../../sim/engine/scenario/machines/spec.ts';
-import { loadCatalogue } from '../../../sim/sweep/load/catalogue.ts';
+import { loadCatalogue } from '../../load.ts';
 import { isRelease, onceUnlessRelease } from '../../release.ts';
 import { check } from '../../results.ts';
 

@@ -5,8 +5,8 @@ import { runInNewContext } from 'node:vm';
 import { expect, test } from 'vitest';
 import { StoredFiles } from '../../../sim/engine/world/disk/disk.ts';
 import { unguarded } from '../../../sim/sandbox/guards/guards.ts';
-import { loadScenario } from '../../../sim/sweep/load/load.ts';
 import { abortedOutcome } from '../../../sim/sweep/runner/aborted.ts';
+import { loadScenario } from '../../load.ts';
 import { followed } from './followed.ts';
 import { projectOf } from './projects.ts';
 

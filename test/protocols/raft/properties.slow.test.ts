@@ -2,7 +2,7 @@
 import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { raft, raftWith } from '../../../protocols/raft/index.ts';
-import { assertHolds } from '../../../sim/testing/check.ts';
+import { assertHolds } from '../../../sim/assert-holds.ts';
 import { check } from '../../results.ts';
 
 const long = process.env.SKERRY_LONG === '1';

@@ -3,7 +3,7 @@
 import { expect, test } from 'vitest';
 import { isRefused, isTimedOut } from '../../../protocols/host.ts';
 import { type RaftView, raft } from '../../../protocols/raft/index.ts';
-import { assertHolds } from '../../../sim/testing/check.ts';
+import { assertHolds } from '../../../sim/assert-holds.ts';
 import type { ScenarioValue } from '../../../sim/testing/input.ts';
 import type { ScenarioSim } from '../../../sim/testing/simulate/types.ts';
 import { repetitions } from '../../release.ts';

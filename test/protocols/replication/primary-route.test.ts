@@ -2,8 +2,8 @@
 import { expect, test } from 'vitest';
 import { catalogue } from '../../../scenarios/catalogue.ts';
 import { parseScenario } from '../../../sim/engine/index.ts';
-import { loadFromValue } from '../../../sim/sweep/load/load.ts';
 import { logged, recorded } from '../../determinism/runs.ts';
+import { loadFromValue } from '../../load.ts';
 
 const seeds = ['1', '2', '3', '4', '5', '6'];
 

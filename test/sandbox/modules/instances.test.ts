@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { runGuarded } from '../../../sim/sandbox/harness/guarded.ts';
 import { loadModule } from '../../../sim/sandbox/modules/modules.ts';
-import { loadScenario } from '../../../sim/sweep/load/load.ts';
+import { loadScenario } from '../../load.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'skerry-instances-'));
 const write = (name: string, text: string): string => {

@@ -7,7 +7,11 @@ import { afterEach, beforeEach } from 'vitest';
 import { parse } from 'yaml';
 import type { BugIdentity, Cause } from '../../../sim/check/index.ts';
 import type { Scenario } from '../../../sim/engine/index.ts';
+import { createCatalogue } from '../../../sim/engine/scenario/catalogue/catalogue.ts';
 import { AcceptedFindings, type NamedFinding } from '../../../sim/sweep/findings/accepted-findings.ts';
+import { withPlugins } from '../../load.ts';
+
+const catalogue = await withPlugins(createCatalogue({}));
 
 export const booking = { routes: [{ name: 'POST /seats/{seat}' }], data: ['db/seat'] };
 
@@ -41,7 +45,7 @@ export function acceptingProject() {
       workload: { settings: { requests } },
     };
     const cause: Cause = { name: title, severity: 'data', identity: { kind: 'race condition', ...identity } };
-    return { file: join(folder, file), name, scenario: scenario as unknown as Scenario, cause };
+    return { file: join(folder, file), name, scenario: scenario as unknown as Scenario, catalogue, cause };
   }
 
   async function accepting(accepted: NamedFinding) {

@@ -21,7 +21,7 @@ import { runScenarios } from '../../../sim/sweep/runner/scenarios.ts';
 import { shrinkFailure } from '../../../sim/sweep/runner/shrink.ts';
 import { sweep } from '../../../sim/sweep/runner/sweep.ts';
 import type { JobRunner } from '../../../sim/sweep/runner/worker-pool.ts';
-import { loadInput } from '../../../sim/testing/input.ts';
+import { loadInput } from '../../load.ts';
 
 /** Every seed loses the write. */
 const { loaded } = await loadInput(

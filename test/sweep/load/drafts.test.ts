@@ -3,9 +3,8 @@ import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { afterAll, describe, expect, test } from 'vitest';
 import { systemName } from '../../../sim/engine/scenario/machines/spec.ts';
-import { loadScenario } from '../../../sim/sweep/load/load.ts';
-import { loadInput } from '../../../sim/testing/input.ts';
 import { loadedNamed } from '../../determinism/runs.ts';
+import { loadInput, loadScenario } from '../../load.ts';
 
 const root = realpathSync(mkdtempSync(join(tmpdir(), 'skerry-extends-')));
 afterAll(() => rmSync(root, { recursive: true }));

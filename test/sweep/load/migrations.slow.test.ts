@@ -2,7 +2,7 @@ import { existsSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { upFiles, upPart } from '../../../sim/programs/databases/sql-migrations.ts';
-import { loadScenario } from '../../../sim/sweep/load/load.ts';
+import { loadScenario } from '../../load.ts';
 import { hasPackages, inPackages } from '../../packages/installed.ts';
 import { hasServers } from '../../programs/databases/servers.ts';
 import { projectOf } from '../../programs/process/projects.ts';

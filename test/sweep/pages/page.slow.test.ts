@@ -22,11 +22,11 @@ import {
 import { systemName } from '../../../sim/engine/scenario/machines/spec.ts';
 import { makePump } from '../../../sim/sandbox/guards/pump.ts';
 import { runGuarded } from '../../../sim/sandbox/harness/guarded.ts';
-import { loadScenario } from '../../../sim/sweep/load/load.ts';
 import { findingPage, historyPage, sweepPage } from '../../../sim/sweep/pages/page.ts';
 import { bundleSimulator, pageText } from '../../../sim/sweep/pages/page-simulator.ts';
 import { fixture, scenario as scenarioText } from '../../cli/skerry.ts';
 import { loadedNamed } from '../../determinism/runs.ts';
+import { loadScenario } from '../../load.ts';
 import { failingRun } from '../../zoo/pins.ts';
 import { accessibilityProblems, browserPath, fingerprintOn, pages, playgroundText } from './browser.ts';
 

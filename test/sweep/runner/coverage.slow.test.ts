@@ -3,8 +3,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { expect, test } from 'vitest';
-import { loadScenario } from '../../../sim/sweep/load/load.ts';
 import { sweep } from '../../../sim/sweep/runner/sweep.ts';
+import { loadScenario } from '../../load.ts';
 
 const module = fileURLToPath(new URL('../../cli/fixtures/recovers.ts', import.meta.url));
 const lineWith = (text: string): number =>

@@ -1,9 +1,9 @@
 import { expect, test } from 'vitest';
 import { shortForm } from '../../../sim/engine/scenario/machines/spec.ts';
-import { loadFromValue } from '../../../sim/sweep/load/load.ts';
 import { explore } from '../../../sim/sweep/runner/explore.ts';
 import { callingThread } from '../../../sim/sweep/runner/perform.ts';
 import { loadedNamed } from '../../determinism/runs.ts';
+import { loadFromValue } from '../../load.ts';
 
 /** A single transfer, in a world where servers may crash. */
 async function small(protocol: string) {

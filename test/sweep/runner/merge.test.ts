@@ -5,10 +5,10 @@ import { incidentPath } from '../../../sim/engine/run/settings/incidents.ts';
 import { seedsOf } from '../../../sim/engine/search/seeds.ts';
 import type { ScenarioValue } from '../../../sim/main.ts';
 import { Merger } from '../../../sim/sweep/runner/merge.ts';
-import { loadInput } from '../../../sim/testing/input.ts';
 import { essence, loadedNamed, outcomeOf } from '../../determinism/runs.ts';
 import { outcome } from '../../engine/search/outcomes.ts';
 import { store } from '../../engine/search/single-faults/phase.ts';
+import { loadInput } from '../../load.ts';
 import { jsonReport } from '../../reports/script.ts';
 
 const { name, file, catalogue, ...loaded } = await loadedNamed('faults/kill-lose-unsynced');

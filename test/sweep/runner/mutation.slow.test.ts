@@ -3,8 +3,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { starterProtocol, starterScenario } from '../../../sim/init/protocol/starter.ts';
-import { loadScenario } from '../../../sim/sweep/load/load.ts';
 import { mutateModule } from '../../../sim/sweep/runner/mutation/mutate.ts';
+import { loadScenario } from '../../load.ts';
 import { failingSeed } from '../../zoo/pins.ts';
 
 test('the starter scenario catches a lost write, and reports what never ran', async () => {

@@ -9,7 +9,7 @@ import type { SearchPlan } from '../../../sim/sweep/runner/ordinary-search.ts';
 import { callingThread } from '../../../sim/sweep/runner/perform.ts';
 import { type ReplayProgress, reproduce, sourceOf } from '../../../sim/sweep/runner/reproduce.ts';
 import type { JobRunner } from '../../../sim/sweep/runner/worker-pool.ts';
-import { loadInput } from '../../../sim/testing/input.ts';
+import { loadInput } from '../../load.ts';
 
 const script = [
   { client: 'c1', at: '200ms', f: 'put', key: 'x', value: 7 },

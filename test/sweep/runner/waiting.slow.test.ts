@@ -4,13 +4,14 @@ import { join } from 'node:path';
 import { describe, expect, onTestFinished, test } from 'vitest';
 import type { Outcome } from '../../../sim/engine/index.ts';
 import { writeFailure } from '../../../sim/sweep/findings/failure-file.ts';
-import { type Loaded, loadScenario } from '../../../sim/sweep/load/load.ts';
+import type { Loaded } from '../../../sim/sweep/load/load.ts';
 import type { Job } from '../../../sim/sweep/runner/job-data.ts';
 import { runFully } from '../../../sim/sweep/runner/one-run.ts';
 import { savedSeedsOf } from '../../../sim/sweep/runner/saved-seeds.ts';
 import { SharedStudy } from '../../../sim/sweep/runner/shared-study.ts';
 import { type SweepOptions, sweep } from '../../../sim/sweep/runner/sweep.ts';
 import { type JobRunner, WorkerPool } from '../../../sim/sweep/runner/worker-pool.ts';
+import { loadScenario } from '../../load.ts';
 import { canRunExecutables, temporaryFolder, withoutExecutables } from '../../programs/linux/executables.ts';
 
 async function load(script: string, rest = 'duration: 1s\nfaults: []'): Promise<Loaded> {

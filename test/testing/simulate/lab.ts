@@ -1,8 +1,10 @@
 /** Runs `simulate` for a test file in a temporary folder, so that the failures which these tests provoke are not saved in the repository. */
+
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { onTestFinished } from 'vitest';
+import { plugins } from '../../../sim/plugins.ts';
 import type { SimulationError } from '../../../sim/testing/check.ts';
 import { currentTest } from '../../../sim/testing/current-test.ts';
 import { callingLocation } from '../../../sim/testing/location.ts';
@@ -34,7 +36,7 @@ export class Lab {
   }
 
   async simulate(options: AnyOptions, body: Body): Promise<void> {
-    const location = callingLocation();
+    const location = { ...callingLocation(), plugins };
     const property = callingProperty(location);
     const current = {
       ...currentTest(location),

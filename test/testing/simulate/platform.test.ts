@@ -214,7 +214,7 @@ test('a debounced function that is older than the run is refused', async () => {
 });
 
 test('options after the body are refused, since they would be ignored', async () => {
-  const { simulate } = await import('../../../sim/testing/simulate/simulate.ts');
+  const { simulate } = await import('../../../sim/sim.ts');
   await expect(Reflect.apply(simulate, undefined, [() => {}, calm])).rejects.toThrow('options before it');
 });
 
@@ -226,7 +226,7 @@ test('fake timers are refused', async () => {
 });
 
 test.concurrent.for([1, 2])('concurrent tests have their own time: %d', async (seconds, { expect }) => {
-  const { simulate } = await import('../../../sim/testing/simulate/simulate.ts');
+  const { simulate } = await import('../../../sim/sim.ts');
   await simulate({ faults: [], seeds: 5 }, async () => {
     const from = Date.now();
     await timers.setTimeout(1000 * seconds);

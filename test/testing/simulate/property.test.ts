@@ -1,7 +1,7 @@
 /** `simulate` inside the properties of fast-check. */
 import { fc, test } from '@fast-check/vitest';
 import { expect, onTestFinished } from 'vitest';
-import { simulate } from '../../../sim/testing/sim.ts';
+import { simulate } from '../../../sim/sim.ts';
 import type { Sim } from '../../../sim/testing/simulate/types.ts';
 import { checkProperty } from '../../check-property.ts';
 import { Lab } from './lab.ts';

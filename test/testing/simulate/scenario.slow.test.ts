@@ -7,7 +7,7 @@ import { raft } from '../../../protocols/raft/index.ts';
 import { defineInvariant, exposing } from '../../../sim/engine/index.ts';
 import { ScenarioError } from '../../../sim/testing/input.ts';
 import type { ScenarioSim } from '../../../sim/testing/simulate/types.ts';
-import '../../../sim/testing/vitest.ts';
+import '../../../sim/vitest.ts';
 import { checkBody, simulation } from '../../results.ts';
 import { forgetfulPair } from '../forgetful.ts';
 import { protocol } from '../module-variable.ts';

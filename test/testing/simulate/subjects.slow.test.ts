@@ -23,7 +23,7 @@ function testsOf(load: () => Promise<Subject>): void {
 
   if (process.env.SKERRY_LONG === '1')
     test('40 seeds find the bug, from nine of ten starts', async () => {
-      const [{ options, body }, location] = [await load(), callingLocation()];
+      const [{ options, body }, location] = [await load(), { ...callingLocation(), plugins: [] }];
       const { search } = await prepare(location, currentTest(location), options, body(true));
       const isFound = async (from: number) => {
         for (const seed of search.seedsBetween(from, from + 39))

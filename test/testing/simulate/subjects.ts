@@ -5,7 +5,7 @@ import { createDecoder } from 'lib0/decoding';
 import { encode } from 'lib0/encoding';
 import { readSyncMessage, writeSyncStep1, writeUpdate } from 'y-protocols/sync';
 import * as Y from 'yjs';
-import type { Machine, Sim } from '../../../sim/testing/sim.ts';
+import type { Machine, Sim } from '../../../sim/sim.ts';
 import type { AnyOptions } from '../../../sim/testing/simulate/options.ts';
 import { Store } from './store.ts';
 

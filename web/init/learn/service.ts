@@ -12,6 +12,7 @@ import { type ApplicationProject, programsOf } from '../../../sim/init/reading/p
 import { badScenarios, UsageError } from '../../../sim/platform/usage-error.ts';
 import { WatchedWorker } from '../../../sim/sandbox/harness/watched.ts';
 import { type Loaded, loadScenario } from '../../../sim/sweep/load/load.ts';
+import { loadable } from '../../loadable.ts';
 import { chooseMigrations } from '../draft/choose-migrations.ts';
 import { withoutFailedCompanion } from '../draft/companions.ts';
 import { obstacleTo, withEngines } from '../draft/engines.ts';
@@ -124,7 +125,7 @@ export async function readService(
   const written = settingsOf(files.written);
   if (written === undefined) {
     await files.writeLearnt();
-    const loading = await loadScenario(file);
+    const loading = await loadScenario([loadable], file);
     if (!loading.ok) throw badScenarios(loading.problems);
   }
   const project = files.hasMachines ? undefined : withEngines(findProject(), machinesIn(files));
@@ -205,7 +206,7 @@ export async function learnService(
  */
 async function mistakesIn({ file }: ScenarioFiles, signal: AbortSignal): Promise<readonly Problem[]> {
   try {
-    const loading = await unlessAborted(() => loadScenario(file), signal);
+    const loading = await unlessAborted(() => loadScenario([loadable], file), signal);
     return loading.ok ? [] : loading.problems;
   } catch (error) {
     if (signal.aborted) return [];
@@ -318,7 +319,7 @@ async function loadDraft(
   await writeDraft({ ...draft, project: { ...project, databases: [...databases, ...further] } });
   await draft.files.writeLearnt();
   const loading = await unlessAborted(
-    () => loadScenario(draft.files.file, { set: settingsForTrial(draft.files) }),
+    () => loadScenario([loadable], draft.files.file, { set: settingsForTrial(draft.files) }),
     signal,
   );
   if (!loading.ok) throw badScenarios(loading.problems);
@@ -370,7 +371,7 @@ async function tryDraft(
   await writeDraft(draft);
   await files.writeLearnt();
   const set = settingsForTrial(files);
-  const loading = await unlessAborted(() => loadScenario(files.file, { set }), signal);
+  const loading = await unlessAborted(() => loadScenario([loadable], files.file, { set }), signal);
   if (!loading.ok) return { problems: loading.problems };
   const given = {
     ...{ ...shared, set, file: files.file },

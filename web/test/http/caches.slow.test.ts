@@ -7,7 +7,7 @@ import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { coveredLines } from '../../../reports/words/covered.ts';
 import type { ScenarioValue } from '../../../sim/main.ts';
-import { loadInput } from '../../../sim/testing/input.ts';
+import { loadInput } from '../../../test/load.ts';
 import { projectOf } from '../../../test/programs/process/projects.ts';
 import type { WebScenario } from '../../races/scenario.ts';
 import { copiesOf, reportOf, runOnly, runOrSweep, staleReplica, sweepOf } from '../races/experiments.ts';

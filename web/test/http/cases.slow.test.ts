@@ -3,8 +3,8 @@
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import type { AssertOptions, ScenarioValue } from '../../../sim/main.ts';
-import { loadInput } from '../../../sim/testing/input.ts';
 import { violationsOf } from '../../../test/first-violation.ts';
+import { loadInput } from '../../../test/load.ts';
 import { projectOf } from '../../../test/programs/process/projects.ts';
 import { onceUnlessRelease } from '../../../test/release.ts';
 import { check } from '../../../test/results.ts';

@@ -3,7 +3,7 @@
 import { describe, expect, test } from 'vitest';
 import { asRegression } from '../../../sim/engine/scenario/regression.ts';
 import type { ScenarioValue } from '../../../sim/main.ts';
-import { loadInput } from '../../../sim/testing/input.ts';
+import { loadInput } from '../../../test/load.ts';
 import { hasPackages, withoutPackages } from '../../../test/packages/installed.ts';
 import { hasServers, withoutServers } from '../../../test/programs/databases/servers.ts';
 import { burst, copiesOf, endlessRefusal, heldAfter, runOrSweep, sweepOf } from '../races/experiments.ts';

@@ -6,7 +6,7 @@ import { requestHeadlineOf, violationText } from '../../../reports/words/anomali
 import type { Outcome, ScenarioValue } from '../../../sim/main.ts';
 import { runFully } from '../../../sim/sweep/runner/one-run.ts';
 import { callingThread } from '../../../sim/sweep/runner/perform.ts';
-import { loadInput } from '../../../sim/testing/input.ts';
+import { loadInput } from '../../../test/load.ts';
 import { hasPackages, hasPrisma, withoutPackages, withoutPrisma } from '../../../test/packages/installed.ts';
 import { hasServers, withoutServers } from '../../../test/programs/databases/servers.ts';
 import { isRelease } from '../../../test/release.ts';

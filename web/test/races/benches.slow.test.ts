@@ -6,7 +6,7 @@ import { plainSeed } from '../../../sim/engine/run/strategy.ts';
 import type { Interruption } from '../../../sim/engine/scenario/interruption.ts';
 import type { ScenarioValue } from '../../../sim/main.ts';
 import { makePump } from '../../../sim/sandbox/guards/pump.ts';
-import { loadInput } from '../../../sim/testing/input.ts';
+import { loadInput } from '../../../test/load.ts';
 import { hasServers, withoutServers } from '../../../test/programs/databases/servers.ts';
 import { projectOf } from '../../../test/programs/process/projects.ts';
 import type { ClientMove, Experiment, Round } from '../../races/experiment.ts';

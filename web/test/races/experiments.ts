@@ -7,9 +7,10 @@ import type { ScenarioValue } from '../../../sim/main.ts';
 import { sourcesOf } from '../../../sim/sweep/findings/sources.ts';
 import { runFully } from '../../../sim/sweep/runner/one-run.ts';
 import { callingThread } from '../../../sim/sweep/runner/perform.ts';
-import { loadInput } from '../../../sim/testing/input.ts';
+import { loadInput } from '../../../test/load.ts';
 import { isRelease } from '../../../test/release.ts';
 import { check } from '../../../test/results.ts';
+import { loadable } from '../../loadable.ts';
 import type { ClientMove, Round } from '../../races/experiment.ts';
 import '../../install.ts';
 
@@ -83,7 +84,7 @@ export interface Report {
 }
 
 const textOf = (finding: Finding): string =>
-  `${testFailureText({ name: 'a test', finding: { ...finding, ...sourcesOf(finding) }, seeds: 1, commands: [] })}\n`;
+  `${testFailureText({ name: 'a test', finding: { ...finding, ...sourcesOf(finding, [loadable]) }, seeds: 1, commands: [] })}\n`;
 
 /** Runs one seed, and explains its failure. `check` would take twice as long, since it only records a run once that has failed. */
 export async function reportOf(scenario: ScenarioValue): Promise<Report> {

@@ -2,9 +2,11 @@
 
 import { expect, test } from 'vitest';
 import type { Outcome, Violation } from '../../../sim/engine/index.ts';
+import { createCatalogue } from '../../../sim/engine/scenario/catalogue/catalogue.ts';
 import type { Change } from '../../../sim/engine/world/programs/store.ts';
 import { isSameFinding } from '../../../sim/sweep/findings/identity.ts';
 import { type Examiner, triage } from '../../../sim/sweep/findings/triage.ts';
+import { withPlugins } from '../../../test/load.ts';
 import type { SerialEvidence } from '../../evidence.ts';
 import { sequenceOf } from '../../races/experiment.ts';
 import { Comparison } from '../../races/judge/comparison.ts';
@@ -19,6 +21,8 @@ import { read, type Service, type Steps, send, sleep, spawn, until, update, writ
 import { sweepOf, systemOf } from './memory/sweep.ts';
 import { access, call, judged, row, seen, verdictOf } from './observations.ts';
 import '../../install.ts';
+
+const catalogue = await withPlugins(createCatalogue({}));
 
 const examiner: Examiner = {
   isWorthShrinking: () => false,
@@ -61,7 +65,7 @@ test('a race is shown with its second charge, although the queue drops the dupli
   const damaged = { ...outcomes.at(-1)!, seed: '2', violations: [violation] };
   const evidence = { ...violation.evidence, leavesNoDamage: true } as SerialEvidence;
   const mild = { ...damaged, seed: '1', violations: [{ ...violation, evidence }] };
-  const [reported] = await triage({ file: 'skerry.yaml', scenario }, [mild, damaged], examiner);
+  const [reported] = await triage({ file: 'skerry.yaml', scenario, catalogue }, [mild, damaged], examiner);
   expect(reported!.outcome.seed).toBe('2');
 });
 
@@ -196,11 +200,16 @@ test.each(['race condition', 'end state'])(
       const violations = [{ check: 'serial-equivalence', message: '', cause } as unknown as Violation];
       return { ...totalOf(`${at}`, []), verdict: 'failed', violations };
     });
-    const findingsIn = (some: Outcome[]) => triage({ file: 'skerry.yaml', scenario }, some, examiner);
+    const findingsIn = (some: Outcome[]) =>
+      triage({ file: 'skerry.yaml', scenario, catalogue }, some, examiner);
     const findings = await findingsIn(outcomes);
     expect(findings.map(({ seeds }) => seeds)).toEqual([2, 1]);
     const [ofOtherShard] = await findingsIn([outcomes[1]!]);
-    expect(findings.map((finding) => isSameFinding(finding, ofOtherShard!))).toEqual([true, false]);
+    expect(
+      findings.map((finding) =>
+        isSameFinding({ file: 'skerry.yaml', scenario, catalogue }, finding, ofOtherShard!),
+      ),
+    ).toEqual([true, false]);
   },
 );
 

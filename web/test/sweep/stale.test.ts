@@ -1,11 +1,16 @@
 /** When a sweep has shown that the bug of an accepted finding is gone, decided on made-up outcomes. */
+
 import { resolve } from 'node:path';
 import { expect, test } from 'vitest';
 import type { AcceptedFinding, ReportedFinding } from '../../../reports/result.ts';
 import type { Outcome, Scenario } from '../../../sim/engine/index.ts';
+import { createCatalogue } from '../../../sim/engine/scenario/catalogue/catalogue.ts';
 import { AcceptedFindings } from '../../../sim/sweep/findings/accepted-findings.ts';
+import { withPlugins } from '../../../test/load.ts';
 import { staleEntries } from '../../sweep/stale.ts';
 import '../../install.ts';
+
+const catalogue = await withPlugins(createCatalogue({}));
 
 const requests = { book: 'POST /seats/{key}', pay: 'POST /payments' };
 const race: AcceptedFinding = {
@@ -36,7 +41,7 @@ function staleIn({
     methodResults: { raceCoverage: { part, ...tried }, notCompared },
   }));
   return staleEntries(
-    { name: 'shop', file: resolve('skerry.yaml'), scenario },
+    { name: 'shop', file: resolve('skerry.yaml'), scenario, catalogue },
     outcomes as unknown as Outcome[],
     findings as ReportedFinding[],
     new AcceptedFindings(resolve('skerry-accepted.yaml'), [entry]),

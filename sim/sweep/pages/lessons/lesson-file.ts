@@ -176,7 +176,7 @@ class LessonReader {
         `there is no scenario ${file}`,
         'create that file, or choose another one with the "scenario" key',
       );
-    const loading = await loadScenario(file, { set });
+    const loading = await loadScenario([], file, { set });
     if (!loading.ok) throw new LessonError(loading.problems);
     return this.#scenarios.push(loading.loaded) - 1;
   }

@@ -1,10 +1,12 @@
 /** Performs tasks from the queue; see `sender.ts`. */
+
 import type { Job as Entry, Queue } from 'bullmq';
 import { getOrCreate } from '../../../check/collections.ts';
 import { version } from '../../../platform/installation.ts';
 import { ModuleError } from '../../../sandbox/modules/module-error.ts';
 import { errorAsData } from '../../../sandbox/threads/job.ts';
 import { type Loaded, loadFromValue } from '../../load/load.ts';
+import type { Plugins } from '../../load/plugins.ts';
 import type { JobResult } from '../job-data.ts';
 import { WorkerPool } from '../worker-pool.ts';
 import {
@@ -35,6 +37,7 @@ const lockMs = 15_000;
 const stalledCheckMs = 5_000;
 
 interface WorkOptions {
+  readonly plugins: Plugins;
   /** How many runs at a time. */
   readonly jobs: number;
   readonly signal: AbortSignal;
@@ -65,7 +68,7 @@ export async function workForQueue(url: string, options: WorkOptions): Promise<W
     const isNeeded = async () => (await connection.exists(aliveKey(task.sweep))) === 1;
     // The command may have ended.
     if (!(await isNeeded())) return;
-    if (!programs.has(task.sweep)) programs.set(task.sweep, programOf(task));
+    if (!programs.has(task.sweep)) programs.set(task.sweep, programOf(options.plugins, task));
     const program = await programs.get(task.sweep)!.catch((error) => {
       // The next attempt loads it again.
       programs.delete(task.sweep);
@@ -123,11 +126,11 @@ export async function workForQueue(url: string, options: WorkOptions): Promise<W
   return refusal;
 }
 
-async function programOf(task: QueuedTask): Promise<Loaded | WorkerRefusal> {
+async function programOf(plugins: Plugins, task: QueuedTask): Promise<Loaded | WorkerRefusal> {
   const { name, file, scenario, programHash } = task;
   if (task.version !== version()) return { scenario: name, version: task.version };
   try {
-    const loaded = await loadFromValue(name, file, scenario);
+    const loaded = await loadFromValue(plugins, name, file, scenario);
     return loaded.programHash === programHash ? loaded : { scenario: name };
   } catch (error) {
     if (error instanceof ModuleError) return { scenario: name, error };

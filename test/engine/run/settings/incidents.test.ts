@@ -9,7 +9,7 @@ import { parseSeed } from '../../../../sim/engine/search/seed.ts';
 import { seedsBetween } from '../../../../sim/engine/search/seeds.ts';
 import type { ScenarioValue } from '../../../../sim/main.ts';
 import { runGuarded } from '../../../../sim/sandbox/harness/guarded.ts';
-import { loadInput } from '../../../../sim/testing/input.ts';
+import { loadInput } from '../../../load.ts';
 import { projectOf } from '../../../programs/process/projects.ts';
 
 const store = `require('node:http').createServer((_, response) => response.end()).listen(80);`;

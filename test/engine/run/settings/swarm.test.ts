@@ -6,8 +6,8 @@ import { buildRun, settingsOf } from '../../../../sim/engine/run/build.ts';
 import { withSettings } from '../../../../sim/engine/run/settings/chosen.ts';
 import { isOpen } from '../../../../sim/engine/scenario/open.ts';
 import { parseSeed } from '../../../../sim/engine/search/seed.ts';
-import { loadScenario } from '../../../../sim/sweep/load/load.ts';
 import { outcomeOf } from '../../../determinism/runs.ts';
+import { loadScenario } from '../../../load.ts';
 
 function scenarioOf(lines: string): Scenario {
   const text = `schema: 1\nname: swarm\nprotocol: election\nduration: 1s\nrecovery: 1s\n${lines}`;

@@ -8,8 +8,7 @@ import { replicasAmong } from '../../../../sim/engine/scenario/hosts.ts';
 import { formatScenario } from '../../../../sim/engine/scenario/notation/write.ts';
 import type { ScenarioValue } from '../../../../sim/main.ts';
 import { runGuarded } from '../../../../sim/sandbox/harness/guarded.ts';
-import { loadScenario } from '../../../../sim/sweep/load/load.ts';
-import { loadInput } from '../../../../sim/testing/input.ts';
+import { loadInput, loadScenario } from '../../../load.ts';
 
 const run = fileURLToPath(new URL('fixtures/roles.js', import.meta.url));
 const requests = { put: 'PUT /{key} {value}', get: 'GET /{key}' };

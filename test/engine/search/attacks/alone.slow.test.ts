@@ -7,7 +7,7 @@ import { restartedVoters, secondVote } from '../../../../sim/engine/search/strat
 import { attacksOn } from '../../../../sim/engine/search/strategies/attacks/table.ts';
 import type { ScenarioValue } from '../../../../sim/main.ts';
 import { runGuarded } from '../../../../sim/sandbox/harness/guarded.ts';
-import { loadInput } from '../../../../sim/testing/input.ts';
+import { loadInput } from '../../../load.ts';
 
 const fixture = (name: string) => fileURLToPath(new URL(`fixtures/${name}.js`, import.meta.url));
 

@@ -9,7 +9,7 @@ import { formatScenario } from '../../../../sim/engine/scenario/notation/write.t
 import { seedsBetween } from '../../../../sim/engine/search/seeds.ts';
 import type { ScenarioValue } from '../../../../sim/main.ts';
 import { runGuarded } from '../../../../sim/sandbox/harness/guarded.ts';
-import { loadInput } from '../../../../sim/testing/input.ts';
+import { loadInput } from '../../../load.ts';
 import { check } from '../../../results.ts';
 
 const fixture = (name: string) => fileURLToPath(new URL(`fixtures/${name}.js`, import.meta.url));

@@ -4,8 +4,7 @@ import { firstDifference, planOf } from '../../../../sim/engine/run/plan.ts';
 import { seedsBetween } from '../../../../sim/engine/search/seeds.ts';
 import type { ScenarioValue } from '../../../../sim/main.ts';
 import { runGuarded } from '../../../../sim/sandbox/harness/guarded.ts';
-import { loadScenario } from '../../../../sim/sweep/load/load.ts';
-import { loadInput } from '../../../../sim/testing/input.ts';
+import { loadInput, loadScenario } from '../../../load.ts';
 
 async function load(name: string, ...set: string[]) {
   const file = name.includes('/') ? name : `tuning/${name}/scenario`;

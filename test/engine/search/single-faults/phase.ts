@@ -6,7 +6,7 @@ import { singleFaultSeed } from '../../../../sim/engine/search/seed.ts';
 import { singleFaultTable } from '../../../../sim/engine/search/strategies/single-faults/table.ts';
 import type { ScenarioValue } from '../../../../sim/main.ts';
 import { runGuarded } from '../../../../sim/sandbox/harness/guarded.ts';
-import { loadInput } from '../../../../sim/testing/input.ts';
+import { loadInput } from '../../../load.ts';
 
 export const fixture = (name: string) => fileURLToPath(new URL(`fixtures/${name}.js`, import.meta.url));
 

@@ -11,7 +11,7 @@ import type { MachineSpec } from '../../../../sim/engine/scenario/machines/spec.
 import { readValue } from '../../../../sim/engine/scenario/notation/source.ts';
 import { parseSeed } from '../../../../sim/engine/search/seed.ts';
 import { clientOn } from '../../../../sim/http/client/on-machine.ts';
-import { withPlugins } from '../../../../sim/sweep/load/plugins.ts';
+import { withPlugins } from '../../../../test/load.ts';
 import { raceMethodOf } from '../../../races/method.ts';
 import type { WebControls, WebHooks } from '../../../races/options.ts';
 import { totalOf } from '../../../races/outcomes.ts';

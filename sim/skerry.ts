@@ -1,8 +1,8 @@
 #!/usr/bin/env node
 /** The entry of the program. It imports next to nothing, because scripts ask for the version often. */
 import { realpathSync } from 'node:fs';
-import { version } from '../platform/installation.ts';
-import { outdatedNode } from '../platform/required-node.ts';
+import { version } from './platform/installation.ts';
+import { outdatedNode } from './platform/required-node.ts';
 
 const argv = process.argv.slice(2);
 const outdated = outdatedNode();
@@ -13,8 +13,9 @@ else if (outdated !== undefined) {
   // The exit code of a wrong use.
   process.exitCode = 64;
 } else {
-  (await import('../platform/user-cache.ts')).cacheCompiledModules();
+  (await import('./platform/user-cache.ts')).cacheCompiledModules();
   // Modules are known by their real paths, but Windows may report a short name such as RUNNER~1 for the working directory.
   if (process.platform === 'win32') process.chdir(realpathSync.native('.'));
-  await (await import('./program.ts')).main(argv);
+  const [{ main }, { plugins }] = await Promise.all([import('./cli/program.ts'), import('./plugins.ts')]);
+  await main(argv, plugins);
 }

@@ -5,21 +5,22 @@
  */
 
 import { expect } from 'vitest';
-import type { Model, Outcome } from '../engine/index.ts';
-import type { AssertOptions } from './check.ts';
-import { calledByTest } from './exits.ts';
-import { matchDeterministic, matchHolds, matchLinearizable } from './matchers.ts';
-import type { Sim } from './simulate/types.ts';
+import type { Model, Outcome } from './engine/index.ts';
+import { plugins } from './plugins.ts';
+import type { AssertOptions } from './testing/check.ts';
+import { calledByTest } from './testing/exits.ts';
+import { matchDeterministic, matchHolds, matchLinearizable } from './testing/matchers.ts';
+import type { Sim } from './testing/simulate/types.ts';
 
 expect.extend({
   toBeLinearizable(received: unknown, model: string | Model) {
     return calledByTest(() => matchLinearizable(received, model));
   },
   toHold(received: unknown, check?: string, options: AssertOptions = {}) {
-    return calledByTest((location) => matchHolds(location, received, check, options));
+    return calledByTest((location) => matchHolds({ ...location, plugins }, received, check, options));
   },
   toBeDeterministic(received: unknown, options: AssertOptions = {}) {
-    return calledByTest((location) => matchDeterministic(location, received, options));
+    return calledByTest((location) => matchDeterministic({ ...location, plugins }, received, options));
   },
 });
 
@@ -52,4 +53,4 @@ declare module 'vitest' {
   interface Matchers<R, T> extends SimulationMatchers<T> {}
 }
 
-export type { HistoryInput } from './matchers.ts';
+export type { HistoryInput } from './testing/matchers.ts';
