@@ -423,7 +423,7 @@ const layers: readonly Layer[] = [
       'sim/engine/search/timings.ts',
       'sim/engine/source-location.ts',
       'sim/engine/run/observing/exposed.ts',
-      'sim/engine/scenario/cluster.ts',
+      'sim/engine/scenario/kind.ts',
       'sim/engine/scenario/hosts.ts',
       'sim/engine/scenario/progress-bound.ts',
       'sim/engine/search/effort.ts',

@@ -1,7 +1,7 @@
 /** The default report: a few lines per scenario, and for unexpected results the explanation and the next command. */
 
 import type { Explored, Nondeterminism, Outcome } from '../../sim/engine/index.ts';
-import { isClusterOfPrograms } from '../../sim/engine/scenario/cluster.ts';
+import { systemKindOf } from '../../sim/engine/scenario/kind.ts';
 import { isMaelstromNode, protocolsOf } from '../../sim/engine/scenario/machines/spec.ts';
 import { neverDelivered } from '../../sim/engine/search/undelivered.ts';
 import { locationText } from '../../sim/engine/source-location.ts';
@@ -457,7 +457,7 @@ function cutShort(result: Result, style: Style): string {
 function adviceForLongRun({ scenario, sweep }: Result, seed: string): string {
   if (protocolsOf(scenario.machines).some(isMaelstromNode))
     return 'For shorter runs, lower --rate, --time-limit or --node-count';
-  return sweep.outcomes.length === 0 && isClusterOfPrograms(scenario)
+  return sweep.outcomes.length === 0 && systemKindOf(scenario).isClusterOfPrograms
     ? 'The study of a cluster and its first seed can take minutes if its programs are slow to start, or busy while idle, so allow more time'
     : `To see what keeps it busy, run it with --seed ${seed} --set limits.events=20000`;
 }

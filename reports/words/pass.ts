@@ -2,7 +2,7 @@
 
 import { distinctBy } from '../../sim/check/collections.ts';
 import type { CheckTotals, FaultKind, FaultVariant } from '../../sim/engine/index.ts';
-import { whyApplication } from '../../sim/engine/scenario/cluster.ts';
+import { systemKindOf } from '../../sim/engine/scenario/kind.ts';
 import { singleFaultProgress } from '../../sim/engine/search/single-fault-phase.ts';
 import { counted, grouped } from '../numbers.ts';
 import type { Result } from '../result.ts';
@@ -134,7 +134,7 @@ export function caveatTexts(result: Result): string[] {
   const offered = unusedChecks.filter(({ needs }) => needs.length > 0);
   const contracts = [...new Set(offered.map(({ needs }) => needs[0]!.contract))];
   const replicas = replicasText(scenario, outcomes);
-  const reason = whyApplication(scenario);
+  const reason = systemKindOf(scenario).whyApplication;
   const idle = idleAttacksIn(outcomes);
   const hasFaults = faultsIn(outcomes).size > 0;
   return [

@@ -2,7 +2,7 @@
 
 import { distinctBy } from '../../sim/check/collections.ts';
 import type { FaultKind, Outcome, Scenario } from '../../sim/engine/index.ts';
-import { isClusterOfPrograms, whyApplication } from '../../sim/engine/scenario/cluster.ts';
+import { systemKindOf } from '../../sim/engine/scenario/kind.ts';
 import { isBranch, nearMissOf } from '../../sim/engine/search/seed.ts';
 import { counted, duration, grouped } from '../numbers.ts';
 import { reportPlugins } from '../plugin.ts';
@@ -79,7 +79,7 @@ export function undirectedText(scenario: Scenario, outcomes: readonly Outcome[])
   const all = outcomes.flatMap(({ undirected }) => undirected ?? []);
   const [first] = all;
   if (first === undefined || outcomes.length === 1) return '';
-  const lost = isClusterOfPrograms(scenario)
+  const lost = systemKindOf(scenario).isClusterOfPrograms
     ? 'try single faults or choose when clients act'
     : 'choose when clients act';
   return first.fixed.length > 0
@@ -121,7 +121,7 @@ function faultsText(faults: ReadonlyMap<FaultKind, FaultTotals>, tried: readonly
 
 /** A line that is labelled `cluster` or `application`, since the two are searched in different ways. */
 function treatmentOf(scenario: Scenario, outcomes: readonly Outcome[]): Record<string, string> {
-  const reason = whyApplication(scenario);
+  const reason = systemKindOf(scenario).whyApplication;
   const text = clusterText(outcomes);
   if (reason === undefined || text === '') return { cluster: text };
   return { application: `${text}; not searched as a cluster, because ${applicationReasons[reason]}` };

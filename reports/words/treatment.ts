@@ -1,7 +1,7 @@
 /** How skerry has treated a system of programs: as a cluster or as an application, with whose ports on localhost, and how deeply. */
 
 import type { Outcome, Scenario } from '../../sim/engine/index.ts';
-import { type ApplicationReason, isClusterOfPrograms } from '../../sim/engine/scenario/cluster.ts';
+import { type ApplicationReason, systemKindOf } from '../../sim/engine/scenario/kind.ts';
 import { entriesOf } from '../../sim/engine/scenario/machines/spec.ts';
 import { findReplicas } from '../../sim/engine/scenario/replicas/replicas.ts';
 import { gainsFromEffort } from '../../sim/engine/search/effort.ts';
@@ -76,7 +76,12 @@ const protocolSeeds = 500;
 export function thinPassLines({ scenario, sweep, wallMs, origin }: Result): string[] {
   const seeds = sweep.outcomes.length;
   const isPart = origin?.asked.some(({ shard, seeds: { kind } }) => shard !== undefined || kind === 'one');
-  if (!isClusterOfPrograms(scenario) || !gainsFromEffort(scenario) || seeds >= protocolSeeds || isPart)
+  if (
+    !systemKindOf(scenario).isClusterOfPrograms ||
+    !gainsFromEffort(scenario) ||
+    seeds >= protocolSeeds ||
+    isPart
+  )
     return [];
   if (scenario.nemesis === undefined && scenario.faults.length === 0)
     return ['This proves little, since the scenario has no faults. To add them, write nemesis: {}'];

@@ -2,6 +2,7 @@
  * Counts the seeds that fail in a fixed amount of work, for each bug in `test/bench/protocols`. That says more than the time until the
  * first failure, and it is the same on every computer. Work is counted in events, as in `sim/engine/search/effort.ts`.
  */
+
 import { readdirSync, readFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { parseArgs } from 'node:util';
@@ -14,10 +15,10 @@ import { workOf } from '../../sim/engine/search/effort.ts';
 import { isOfSingleFaults, rootOf } from '../../sim/engine/search/seed.ts';
 import { seedsBetween } from '../../sim/engine/search/seeds.ts';
 import { holdGuards } from '../../sim/sandbox/guards/guards.ts';
-import { runGuarded } from '../../sim/sandbox/harness/guarded.ts';
 import { tuneCollector } from '../../sim/sandbox/threads/collector.ts';
 import type { Loaded } from '../../sim/sweep/load/load.ts';
 import { loadScenario } from '../load.ts';
+import { Profiles } from '../profiles.ts';
 
 const folder = 'test/bench/protocols';
 /** Each search begins so many seeds after the one before, which is more than any of them runs. */
@@ -135,7 +136,8 @@ async function search(loaded: Loaded, from: number, limits: Limits): Promise<Sea
   const seeds = seedsBetween(from, from + seedsPerSearch - 1, scenario).map((seed, at) =>
     strategies.length === 0 ? seed : `${from + at}+${strategies[at % strategies.length]}`,
   );
-  const options = { calibrationCache: new WeakMap(), observe: 'near-misses' } as const;
+  const profiles = new Profiles();
+  const options = { observe: 'near-misses' } as const;
   const [heartbeat, branches] = [new Heartbeat(), new Branches()];
   const outcomes: Outcome[] = [];
   const result: Search = { failing: [], work: 0 };
@@ -150,7 +152,7 @@ async function search(loaded: Loaded, from: number, limits: Limits): Promise<Sea
     for (const seed of batch.seeds) {
       if (result.work - singleFaultWork >= limits.work || result.failing.length >= limits.failures)
         return result;
-      const outcome = await runGuarded(scenario, seed, catalogue, options, heartbeat);
+      const outcome = await profiles.runGuarded(scenario, seed, catalogue, options, heartbeat);
       outcomes.push(outcome);
       branches.add(outcome);
       result.work += workOf(scenario, outcome);

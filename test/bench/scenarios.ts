@@ -1,8 +1,10 @@
 /** Whole runs of scenarios, with their checks. */
+
 import { readFileSync } from 'node:fs';
 import { catalogue } from '../../scenarios/catalogue.ts';
-import { parseScenario, type Scenario, simulate } from '../../sim/engine/index.ts';
+import { parseScenario, type Scenario } from '../../sim/engine/index.ts';
 import { makePump } from '../../sim/sandbox/guards/pump.ts';
+import { Profiles } from '../profiles.ts';
 import { processorMs, type Subject } from './measure.ts';
 
 const busyText = `
@@ -33,13 +35,13 @@ function subject(name: string, text: () => string): Subject {
     unit: 'events',
     async round(ms) {
       const scenario = scenarioOf(text(), name);
-      const calibrationCache = new WeakMap();
+      const profiles = new Profiles();
       const pump = await makePump();
       const startMs = processorMs();
       let [count, virtualUs] = [0, 0];
       do {
         seed += 1;
-        const outcome = await simulate(scenario, String(seed), catalogue, pump, { calibrationCache });
+        const outcome = await profiles.simulate(scenario, String(seed), catalogue, pump);
         count += outcome.events;
         virtualUs += outcome.virtualUs;
       } while (processorMs() - startMs < ms);

@@ -5,9 +5,9 @@ import type { Scenario } from '../../sim/engine/index.ts';
 import { firstDifference, planOf } from '../../sim/engine/run/plan.ts';
 import { rotations } from '../../sim/engine/search/strategies/index.ts';
 import type { ScenarioValue } from '../../sim/main.ts';
-import { runGuarded } from '../../sim/sandbox/harness/guarded.ts';
 import type { Loaded } from '../../sim/sweep/load/load.ts';
 import { loadInput } from '../load.ts';
+import { Profiles } from '../profiles.ts';
 import { isRelease } from '../release.ts';
 
 const strategies = [...new Set([...rotations.longRuns, ...rotations.shortRuns])];
@@ -25,10 +25,10 @@ export async function expectLaw(
   { scenario, catalogue }: Pick<Loaded, 'scenario' | 'catalogue'>,
   seeds: readonly string[],
 ) {
-  const calibrationCache = new WeakMap();
+  const profiles = new Profiles();
   let operations = 0;
   for (const seed of new Set([...seeds, ...(isRelease ? seedsOfStrategies(scenario).slice(1) : [])])) {
-    const run = (given: Scenario) => runGuarded(given, seed, catalogue, { record: 'full', calibrationCache });
+    const run = (given: Scenario) => profiles.runGuarded(given, seed, catalogue, { record: 'full' });
     const original = await run(scenario);
     // A fault without an effect makes the run inconclusive, but is only mentioned in its plan.
     if (scenario.nemesis === undefined && original.reasons.some(({ type }) => type === 'idle-fault'))

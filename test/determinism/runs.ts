@@ -1,11 +1,12 @@
 /** Runs of built-in scenarios, and how to compare them. */
+
 import { fileURLToPath } from 'node:url';
 import { catalogue } from '../../scenarios/catalogue.ts';
-import type { RunOptions, Scenario, TraceEventOf } from '../../sim/engine/index.ts';
-import { type Outcome, simulate } from '../../sim/engine/index.ts';
+import type { Outcome, RunOptions, Scenario, TraceEventOf } from '../../sim/engine/index.ts';
 import { makePump } from '../../sim/sandbox/guards/pump.ts';
 import type { Loaded } from '../../sim/sweep/load/load.ts';
 import { loadScenario } from '../load.ts';
+import { Profiles } from '../profiles.ts';
 
 export const root = fileURLToPath(new URL('../../', import.meta.url));
 
@@ -24,7 +25,7 @@ export const shortened = (scenario: Scenario): Scenario => ({
   durationUs: 3_000_000,
 });
 
-const calibrationCache = new WeakMap();
+const profiles = new Profiles();
 
 /** Runs a scenario in this thread. */
 export async function outcomeOf(
@@ -33,8 +34,7 @@ export async function outcomeOf(
   options: RunOptions & { readonly way?: 'drain' | 'hop' } = {},
 ): Promise<Outcome> {
   const { way, ...rest } = options;
-  return simulate(scenario, seed, catalogue, await makePump(way === undefined ? {} : { way }), {
-    calibrationCache,
+  return profiles.simulate(scenario, seed, catalogue, await makePump(way === undefined ? {} : { way }), {
     ...rest,
   });
 }

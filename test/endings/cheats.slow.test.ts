@@ -1,4 +1,5 @@
 /** No contract passes a protocol whose client neglects one operation, unless the page on contracts allows that. */
+
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeAll, describe, expect, test } from 'vitest';
@@ -7,7 +8,6 @@ import {
   judgeSweep,
   type Outcome,
   seedsBetween,
-  simulate,
   type Workload,
 } from '../../sim/engine/index.ts';
 import type { Run } from '../../sim/engine/run/build.ts';
@@ -17,6 +17,7 @@ import { makePump } from '../../sim/sandbox/guards/pump.ts';
 import type { Loaded } from '../../sim/sweep/load/load.ts';
 import { workplace } from '../cli/skerry.ts';
 import { loadInput } from '../load.ts';
+import { Profiles } from '../profiles.ts';
 import { isRelease, repetitions } from '../release.ts';
 import { Cheater, type Cheating, cheatingsOf, methodsByContract } from './cheats.ts';
 
@@ -67,10 +68,11 @@ async function verdictOf(loaded: Loaded, cheating: Cheating | undefined, count =
   const watch = ({ world }: Run) => {
     cheater = cheating && new Cheater(cheating, () => world.serverMachines.some(({ boots }) => boots > 1));
   };
-  const options = { watch, calibrationCache: new WeakMap(), endingsCache: new WeakMap() };
+  const profiles = new Profiles();
+  const options = { watch };
   const outcomes: Outcome[] = [];
   for (const seed of seedsBetween(1, count, scenario)) {
-    const outcome = await simulate(
+    const outcome = await profiles.simulate(
       scenario,
       seed,
       { ...loaded.catalogue, workloads },

@@ -1,4 +1,5 @@
 /** Whole runs of a store on one server, with the built-in workload and checks. A test says how the store misbehaves. */
+
 import type { Value } from '../../protocols/clients.ts';
 import { storeContract } from '../../protocols/contracts/index.ts';
 import { type AnyProgram, type Host, Refused } from '../../protocols/host.ts';
@@ -25,6 +26,7 @@ import {
 } from '../../sim/engine/index.ts';
 import { workloadDriver } from '../../sim/engine/run/drivers/workload.ts';
 import { inTime, type Stage } from '../../sim/engine/scenario/catalogue/check-timing.ts';
+import type { DrawnScenario } from '../../sim/engine/scenario/scenario.ts';
 import { makePump } from '../../sim/sandbox/guards/pump.ts';
 
 type Wire = {
@@ -173,7 +175,12 @@ export function parsed(file: object, ailment = healthy) {
   return { catalogue, ...parseScenario(JSON.stringify(whole), { file: 'store.yaml', catalogue }) };
 }
 
-export async function runOf(ailment: Ailment, file: object, seed = '1', change: Partial<Scenario> = {}) {
+export async function runOf(
+  ailment: Ailment,
+  file: object,
+  seed = '1',
+  change: Partial<Scenario & Pick<DrawnScenario, 'shortRunEvents'>> = {},
+) {
   const parsing = parsed(file, ailment);
   if (!parsing.ok) throw new Error(JSON.stringify(parsing.problems));
   // The store keeps its state outside the world. Naming the driver saves it from a run that measures its start.

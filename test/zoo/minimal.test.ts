@@ -1,11 +1,13 @@
 /** A scenario needs only a protocol and a workload: the defaults ask of each protocol what it can deliver. */
+
 import { expect, test } from 'vitest';
 import { catalogue, families } from '../../scenarios/catalogue.ts';
 import { type Outcome, parseScenario, type Scenario, simulate } from '../../sim/engine/index.ts';
 import { Choices } from '../../sim/engine/kernel/choices.ts';
-import { drawSettings } from '../../sim/engine/run/settings/draw.ts';
+import { drawVariedSettings } from '../../sim/engine/run/settings/varied.ts';
 import { isOpen } from '../../sim/engine/scenario/open.ts';
 import { makePump } from '../../sim/sandbox/guards/pump.ts';
+import { profileWith } from '../profiles.ts';
 
 function minimal(protocol: string, more = ''): Scenario {
   const text = `schema: 1\nname: minimal\nprotocol: ${protocol}\n${more}`;
@@ -87,7 +89,11 @@ test('no seed draws a duration beyond the time at which the clients stop', () =>
     isReliable: true,
   };
   const durations = Array.from({ length: 50 }, (_, seed) =>
-    drawSettings(scenario, new Choices(String(seed)), { catalogue, calibration, contention: [0, 1] }),
+    drawVariedSettings(scenario, new Choices(String(seed)), {
+      catalogue,
+      profile: profileWith(scenario, catalogue, calibration),
+      contention: [0, 1],
+    }),
   ).flatMap((settings) => settings.flatMap(({ changes }) => changes.durationUs ?? []));
   expect(new Set(durations)).toEqual(new Set([scenario.durationUs]));
 });

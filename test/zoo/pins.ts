@@ -2,11 +2,12 @@
  * Pinned seeds are a cache. Any change to what a protocol or the simulator draws turns a seed into another run, so tests look
  * for the run that they need, and merely start with the pin. `npm run pins` writes what they find into the scenario files.
  */
+
 import { readFileSync, writeFileSync } from 'node:fs';
 import type { Outcome } from '../../sim/engine/index.ts';
 import { seedsToFailure } from '../../sim/engine/search/seeds.ts';
-import { runGuarded } from '../../sim/sandbox/harness/guarded.ts';
 import type { Loaded } from '../../sim/sweep/load/load.ts';
+import { Profiles } from '../profiles.ts';
 
 /** The folders besides the zoo in which some scenarios expect a failure. */
 export const foldersWithBugs = [
@@ -32,9 +33,9 @@ export async function failingRun(
   record: Recording = 'full',
 ): Promise<Outcome> {
   const seeds = seedsToFailure(scenario);
-  const calibrationCache = new WeakMap();
+  const profiles = new Profiles();
   for (const seed of seeds) {
-    const run = (record: Recording) => runGuarded(scenario, seed, catalogue, { record, calibrationCache });
+    const run = (record: Recording) => profiles.runGuarded(scenario, seed, catalogue, { record });
     if (record === 'full' && !scenario.seeds.includes(seed) && (await run('lean')).verdict !== 'failed')
       continue;
     const outcome = await run(record);

@@ -2,12 +2,13 @@
 
 import { readdirSync } from 'node:fs';
 import { catalogue } from '../../scenarios/catalogue.ts';
-import { judgeSweep, type Outcome, type Sweep, simulate } from '../../sim/engine/index.ts';
+import { judgeSweep, type Outcome, type Sweep } from '../../sim/engine/index.ts';
 import { makePump } from '../../sim/sandbox/guards/pump.ts';
 import type { Loaded } from '../../sim/sweep/load/load.ts';
 import { sweep } from '../../sim/sweep/runner/sweep.ts';
 import { WorkerPool } from '../../sim/sweep/runner/worker-pool.ts';
 import { loadedNamed, root } from '../determinism/runs.ts';
+import { Profiles } from '../profiles.ts';
 
 /** Whether to run all seeds (`npm run test:long`) or a small sample. */
 export const isLong = process.env.SKERRY_LONG === '1';
@@ -55,9 +56,9 @@ export async function sweepOver(loaded: Loaded, seeds: readonly string[]): Promi
   if (isLong || seeds.length > fewSeeds) return sweep(loaded, { seeds, pool });
   const pump = await makePump({});
   const outcomes: Outcome[] = [];
-  const options = { calibrationCache: new WeakMap() };
+  const profiles = new Profiles();
   for (const seed of seeds)
-    outcomes.push(await simulate(loaded.scenario, seed, loaded.catalogue, pump, options));
+    outcomes.push(await profiles.simulate(loaded.scenario, seed, loaded.catalogue, pump));
   return judged(loaded, outcomes);
 }
 

@@ -4,6 +4,7 @@ import type { Run } from '../../sim/engine/run/build.ts';
 import { causeOf } from '../../sim/engine/run/judging/causes.ts';
 import type { Outcome } from '../../sim/engine/run/outcome.ts';
 import type { Scenario } from '../../sim/engine/scenario/scenario.ts';
+import { isWholePlan } from '../../sim/engine/scenario/scenario.ts';
 import { isComparedSerially } from '../../sim/engine/scenario/self-model.ts';
 import type { SearchMethod, SeedRun } from '../../sim/engine/search/method.ts';
 import { undisturbedHistoryOf } from './odd-answers.ts';
@@ -44,7 +45,7 @@ export function raceMethodOf(scenario: Scenario): SearchMethod | undefined {
 async function runRandomly(scenario: Scenario, seedRun: SeedRun): Promise<Outcome> {
   const { options, runWorld } = seedRun;
   const isWhole = !options.driver && !options.isTrial && !options.isAlone && options.untilUs === undefined;
-  if (!hasAgenda(scenario) || scenario.planned || !isWhole) return runWorld();
+  if (!hasAgenda(scenario) || isWholePlan(scenario) || !isWhole) return runWorld();
   let watched!: Run;
   const outcome = await runWorld((run) => {
     watched = run;

@@ -9,10 +9,11 @@ import { hashText } from '../../sim/engine/kernel/choices.ts';
 import type { Pump } from '../../sim/engine/kernel/loop.ts';
 import { guardHooksOf } from '../../sim/engine/run/judging/guard-reports.ts';
 import type { Outcome } from '../../sim/engine/run/outcome.ts';
-import { runScenario } from '../../sim/engine/run/run.ts';
+import { runOnce } from '../../sim/engine/run/run.ts';
 import { plainSeed, type Seed } from '../../sim/engine/run/strategy.ts';
 import type { Catalogue } from '../../sim/engine/scenario/catalogue/catalogue.ts';
 import { workloadOf } from '../../sim/engine/scenario/notation/workload-model.ts';
+import { isWholePlan } from '../../sim/engine/scenario/scenario.ts';
 import type { SeedRun } from '../../sim/engine/search/method.ts';
 import { type Agenda, agendaOf } from './agenda.ts';
 import { type Experiment, sequenceOf } from './experiment.ts';
@@ -60,13 +61,13 @@ export function runExperiments(
   runner: Runner,
 ): Promise<Outcome> | undefined {
   const { catalogue, pump, options } = runner;
-  if (options.driver !== undefined || options.isTrial || scenario.planned) return undefined;
+  if (options.driver !== undefined || options.isTrial || isWholePlan(scenario)) return undefined;
   const isPart = isPartOfAgenda(scenario, seed.text) || isRecoverySeed(scenario, seed.text);
   if (!isPart && (hasAgenda(scenario) || !isJudgedSerially(scenario))) return undefined;
   if (!isPart && !isExperiment(scenario)) {
     const text =
       'a script cannot be compared under timed or random faults; remove them, and give one of its requests an interrupt';
-    return runScenario(scenario, seed, catalogue, pump, options).then((outcome) =>
+    return runOnce(scenario, seed, catalogue, pump, options).then(({ outcome }) =>
       undecided(outcome, text, scenario),
     );
   }

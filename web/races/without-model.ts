@@ -3,7 +3,7 @@
  * injects planned faults into the work that requests trigger, as `model: self` does, and checks the invariants once the system is idle.
  */
 
-import { isCluster } from '../../sim/engine/scenario/cluster.ts';
+import { systemKindOf } from '../../sim/engine/scenario/kind.ts';
 import type { Scenario } from '../../sim/engine/scenario/scenario.ts';
 import { selfModel } from '../../sim/engine/scenario/self-model.ts';
 import { serialEquivalenceCheck } from '../evidence.ts';
@@ -14,7 +14,9 @@ export const recoverySeed = 'recovery';
 export function hasRecoverySeed(scenario: Scenario): boolean {
   const { workload, invariants = {} } = scenario;
   const isRandom = workload.type === 'http' && workload.model === undefined && workload.script === undefined;
-  return isRandom && hasFaults(scenario) && Object.keys(invariants).length > 0 && !isCluster(scenario);
+  return (
+    isRandom && hasFaults(scenario) && Object.keys(invariants).length > 0 && !systemKindOf(scenario).isCluster
+  );
 }
 
 export const isRecoverySeed = (scenario: Scenario, seed: string): boolean =>

@@ -3,7 +3,7 @@ import { addTo, countWhile, getOrCreate } from '../../../sim/check/collections.t
 import { isFileCall } from '../../../sim/engine/explain/notes.ts';
 import { printedLine } from '../../../sim/engine/explain/printed-lines.ts';
 import type { TraceEvent, TraceEventOf } from '../../../sim/engine/index.ts';
-import { isClusterOfPrograms } from '../../../sim/engine/scenario/cluster.ts';
+import { systemKindOf } from '../../../sim/engine/scenario/kind.ts';
 import type { PageRun } from '../data.ts';
 import { type LeaderClues, LeaderHistory, type LeaderStanding, type Succession } from './leader-history.ts';
 import type { Look } from './look.ts';
@@ -46,7 +46,7 @@ export class ProgramViews {
 
   constructor({ scenario, hosts, trace, history }: Recorded, surroundings: Surroundings) {
     const { askingSince, isRunning, isCut, isLeaderExposed } = surroundings;
-    this.isCluster = isClusterOfPrograms(scenario);
+    this.isCluster = systemKindOf(scenario).isClusterOfPrograms;
     this.messages = programMessagesIn(trace, askingSince);
     const answers = this.isCluster ? answersIn(history, this.messages) : [];
     this.served = answers.filter((answer) => answer.type !== 'refused');

@@ -1,11 +1,17 @@
 /** The scenarios behind a run that is changed by hand. The simulator in a page and the local server both use them. */
+
 import type { Outcome } from '../../../sim/engine/run/outcome.ts';
 import { firstDifference, planOf } from '../../../sim/engine/run/plan.ts';
 import type { Catalogue } from '../../../sim/engine/scenario/catalogue/catalogue.ts';
 import { lackOf } from '../../../sim/engine/scenario/catalogue/facts.ts';
 import { withAskedReadBack } from '../../../sim/engine/scenario/notation/stages.ts';
 import { nothingRequired } from '../../../sim/engine/scenario/regression.ts';
-import { type CheckSpec, drawsReadBack, type Scenario } from '../../../sim/engine/scenario/scenario.ts';
+import {
+  asScript,
+  type CheckSpec,
+  drawsReadBack,
+  type Scenario,
+} from '../../../sim/engine/scenario/scenario.ts';
 import { planDifferenceTexts } from '../../words/plans.ts';
 import { type TimedAction, withActions } from '../cluster/actions.ts';
 
@@ -27,7 +33,7 @@ export function editablePlanOf(scenario: Scenario, original: Outcome, catalogue:
     const { facts } = catalogue.checks.get(name)!;
     return facts === undefined || !lackOf(facts, new Set(original.reportedFacts))?.isPartial;
   };
-  const { planned: _, ...script } = drawsReadBack(scenario) ? withAskedReadBack(plan, catalogue) : plan;
+  const script = asScript(drawsReadBack(scenario) ? withAskedReadBack(plan, catalogue) : plan);
   return {
     ...script,
     checks: plan.checks.filter(hasItsFacts),

@@ -7,8 +7,8 @@ import type { Assumptions } from '../scenario/assumptions.ts';
 import type { Catalogue } from '../scenario/catalogue/catalogue.ts';
 import { isBuiltIn } from '../scenario/catalogue/catalogue.ts';
 import { type Reliance, relianceOn } from '../scenario/catalogue/facts.ts';
-import { isClusterOfPrograms } from '../scenario/cluster.ts';
 import type { Scenario } from '../scenario/index.ts';
+import { systemKindOf } from '../scenario/kind.ts';
 import { entriesOf } from '../scenario/machines/spec.ts';
 import { type Decision, decisionsOf } from '../search/shrink/decisions.ts';
 import type { Shrunk } from '../search/shrink/shrunk.ts';
@@ -66,7 +66,7 @@ export function buildFinding(
     {
       ...shrunk,
       ...(shrunk && { scriptedOperations: shrunk.after.operations }),
-      isClusterOfPrograms: isClusterOfPrograms(scenario),
+      isClusterOfPrograms: systemKindOf(scenario).isClusterOfPrograms,
       sharesDisk: entriesOf(scenario.machines, 'program').some(([, { disk }]) => disk !== 'own'),
       messageReader: catalogue.messageReader,
       ...(check !== undefined && {

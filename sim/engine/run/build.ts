@@ -2,31 +2,21 @@
 
 import type { AnyProgram, Host } from '../../../protocols/host.ts';
 import type { Violation } from '../../check/index.ts';
-import { Choices, type ChoicesOptions } from '../kernel/choices.ts';
 import { limitsDefault } from '../kernel/loop.ts';
 import { LockRecorder } from '../locks/recorder.ts';
 import { besideStandingErrors } from '../scenario/assumptions.ts';
 import type { Catalogue } from '../scenario/catalogue/catalogue.ts';
-import { isBuiltIn } from '../scenario/catalogue/catalogue.ts';
 import type { FinishedRun } from '../scenario/catalogue/content.ts';
 import { missingMethodError } from '../scenario/catalogue/implemented.ts';
-import {
-  callsFunctions,
-  isCluster,
-  isClusterOfPrograms,
-  isJudgedAsApplication,
-} from '../scenario/cluster.ts';
 import { changesMembers, hostsOf, operatorId, testHostId } from '../scenario/hosts.ts';
 import type { Scenario } from '../scenario/index.ts';
 import type { Machines } from '../scenario/machines/spec.ts';
 import { isMaelstromNode, protocolsOf } from '../scenario/machines/spec.ts';
 import { type System, systemOf } from '../scenario/machines/system.ts';
 import { workloadOf } from '../scenario/notation/workload-model.ts';
-import { isOpen, withoutOpenSettings } from '../scenario/open.ts';
 import { findReplicas, roleNameOf } from '../scenario/replicas/replicas.ts';
 import { isScripted } from '../scenario/scenario.ts';
-import { isComparedSerially } from '../scenario/self-model.ts';
-import { isGranted, isSlowStart, waitingFor, warmUpOdds } from '../scenario/slow-start.ts';
+import { isGranted } from '../scenario/slow-start.ts';
 import type { TraceEvent } from '../world/events.ts';
 import { Faults } from '../world/faults/faults.ts';
 import { Nemesis } from '../world/faults/nemesis.ts';
@@ -56,28 +46,14 @@ import { Phases } from './phases/phases.ts';
 import { Recovery } from './phases/recovery.ts';
 import type { AnalysedRun, RunAnalysis } from './plugin.ts';
 import { analysesOf } from './plugin.ts';
-import { type Calibration, needsCalibration } from './settings/calibration.ts';
-import { type ChosenSetting, createSetting, replacing, withSettings } from './settings/chosen.ts';
-import { drawSettings } from './settings/draw.ts';
-import { drawIncident } from './settings/incidents.ts';
-import { drawLinuxChoices } from './settings/linux.ts';
-import { drawLockPauses } from './settings/lock-pauses.ts';
-import { laterStop, withTimeToRecover } from './settings/time-to-recover.ts';
-import type { Seed } from './strategy.ts';
+import type { DrawOptions } from './settings/draw.ts';
+import type { DrawnRun } from './strategy.ts';
 
-export interface BuildOptions {
-  /** `full` adds `Outcome.record`. It does not change the run. */
-  readonly record?: 'lean' | 'full';
-  /** Takes random choices from a tape. It has precedence over the changes that the seed names. */
-  readonly replay?: ChoicesOptions['replay'];
+export interface BuildOptions extends DrawOptions {
   /** Default: the script of the scenario if it has one, and otherwise its workload. */
   readonly driver?: Driver;
   /** Starts the machines of a test before the driver, the strategy and the phases begin. */
   readonly setUp?: TestSetUp | undefined;
-  /**
-   * How fast the system was in a fault-free run. Without this, seeds draw no times, and those that the scenario omits keep their defaults.
-   */
-  readonly calibration?: Calibration | undefined;
   /** Is called with each event of a recorded run when it happens. */
   readonly watchTrace?: (event: TraceEvent) => void;
   /**
@@ -100,33 +76,12 @@ export interface Run extends AnalysedRun {
 }
 
 /** Every machine is about to boot, and no fault is scheduled yet. */
-export function buildRun(given: Scenario, seed: Seed, catalogue: Catalogue, options: BuildOptions): Run {
-  const { record, replay, setUp, watchTrace } = options;
+export function buildRun(drawn: DrawnRun, catalogue: Catalogue, options: BuildOptions): Run {
+  const { given, scenario, seed, settings, choices } = drawn;
+  const { kind, isBuiltIn, calibration, census } = drawn.profile;
+  const { record, setUp, watchTrace } = options;
   const driver = afterSetUp(setUp, options.driver ?? driverOf(given));
-  const choices = createChoices(seed, { record: record === 'full', ...(replay && { replay }) });
-  const chosen = settingsOf(given, seed, catalogue, options, choices);
-  if (options.driver === undefined) chosen.push(...drawLinuxChoices(given, choices, chosen));
-  if (drawsSettings(seed, options) && !seed.strategy.hasSingleFault)
-    chosen.push(...drawLockPauses(given, choices));
   const system = systemOf(given, catalogue);
-  const drawn = withSettings(given, chosen);
-  const patient = options.calibration
-    ? withTimeToRecover(drawn, given, options.calibration, catalogue)
-    : drawn;
-  const later = laterStop(patient, given, catalogue);
-  const start = mayWarmUp(given, seed, options) ? options.calibration?.start : undefined;
-  if (
-    start &&
-    isSlowStart(start, options.calibration!.operationUs, given) &&
-    choices.chance(warmUpOdds, 'draw warm-up')
-  )
-    later.push(
-      createSetting('nemesis.start', 'at the first success', waitingFor(start, withSettings(patient, later))),
-    );
-  const settings = replacing(chosen, later);
-  const { study } = options.calibration ?? {};
-  const scenario = withSettings(study ? { ...patient, study } : patient, later);
-
   const checks = new CheckRunner(scenario, catalogue, options.outlastsInvariants === true);
   const recorder = createRecorder(
     () => world,
@@ -163,11 +118,11 @@ export function buildRun(given: Scenario, seed: Seed, catalogue: Catalogue, opti
   };
 
   let driving: ActiveDriver | undefined;
-  const { machines, membership } = createMachines(scenario, system, driver, (host: Host<never>) =>
+  const { machines, membership } = createMachines(drawn, system, driver, (host: Host<never>) =>
     host.id === operatorId ? world.operator!.boot(host as ProcessHost) : driving!.boot(host),
   );
   const world: World = World.build(
-    worldSpec(scenario, catalogue, driver),
+    worldSpec(drawn, catalogue, driver),
     machines,
     choices,
     observer,
@@ -176,15 +131,15 @@ export function buildRun(given: Scenario, seed: Seed, catalogue: Catalogue, opti
   const followsRequests = driver.followsRequests === true || needsAccesses(scenario);
   world.programs.accesses.isFollowing = world.observers.isTraced || followsRequests;
   world.programs.accesses.judgesRequests = followsRequests;
-  if (!followsRequests && !isJudgedAsApplication(scenario)) world.programs.stacks.beSparing();
+  if (!followsRequests && !kind.isJudgedAsApplication) world.programs.stacks.beSparing();
   world.programs.missingFeatures.trustsTasks = followsRequests;
-  world.programs.exported.areCalled = callsFunctions(scenario);
-  world.programs.processIds.mayChange = !isComparedSerially(scenario.workload);
+  world.programs.exported.areCalled = kind.callsFunctions;
+  world.programs.processIds.mayChange = !kind.isComparedSerially;
   world.programs.hasLockPauses = scenario.lockPauses === true;
   world.programs.lacksDisassembler = scenario.lacksDisassembler === true;
   checks.watch(world);
   // For a user's cluster, assume that it elects a leader. A built-in protocol needs no such guess, because it says which server leads.
-  const leadership = isCluster(scenario) && !isBuiltIn(scenario, catalogue) ? 'elected' : 'none';
+  const leadership = kind.isCluster && !isBuiltIn ? 'elected' : 'none';
   const faults = new Faults(world, new Set(scenario.without), scenario.study?.leader ?? leadership);
   addOperator(world, faults, scenario, catalogue);
   // V8 creates a function in the old generation if it is assigned to a property right away, and there it would keep the whole run alive.
@@ -201,6 +156,10 @@ export function buildRun(given: Scenario, seed: Seed, catalogue: Catalogue, opti
     scenario,
     settings,
     seed,
+    kind,
+    isBuiltIn,
+    calibration,
+    census,
     catalogue,
     system,
     workload: workloadOf(scenario.workload, catalogue),
@@ -208,8 +167,7 @@ export function buildRun(given: Scenario, seed: Seed, catalogue: Catalogue, opti
     faults,
     script,
     nemesis,
-    phases: new Phases(world, nemesis, scenario, options.calibration?.startEvents),
-    calibration: needsCalibration(given) ? options.calibration : undefined,
+    phases: new Phases(world, nemesis, scenario, kind, drawn.startEvents),
     pacing: new Pacing(),
     attacks: { effective: {}, tried: [], failovers: 0 },
     singleFaults: { total: 0, parts: 0, tried: [], missed: [], skipped: [], rounds: [] },
@@ -254,54 +212,6 @@ function driverOf(scenario: Scenario): Driver {
   return script === undefined ? workloadDriver : scriptDriver(script, isScripted(scenario));
 }
 
-/** What a seed draws in place of the scenario's values. The numbers of machines do not depend on `options.calibration`. */
-export function settingsOf(
-  scenario: Scenario,
-  seed: Seed,
-  catalogue: Catalogue,
-  options: BuildOptions,
-  choices = createChoices(seed),
-): ChosenSetting[] {
-  const { contention = [1, 3], allowsIncidents, hasSingleFault, undrawn = [] } = seed.strategy;
-  const varying = drawsSettings(seed, options) ? scenario : withoutOpenSettings(scenario);
-  const calibration = needsCalibration(scenario) ? options.calibration : undefined;
-  const settings = drawSettings(varying, choices, { catalogue, calibration, contention });
-  if (seed.strategy.settings !== undefined && isOpen(scenario) && options.driver?.controlsRun !== true) {
-    const wanted = seed.strategy
-      .settings({ given: scenario, scenario: withSettings(scenario, settings), choices, calibration })
-      .filter(({ path }) => isOpen(scenario, path));
-    const isKept = ({ path }: ChosenSetting) =>
-      (wanted.length > 0 || hasSingleFault) &&
-      undrawn.some((part) => `${path}.`.startsWith(`${part}.`)) &&
-      isOpen(scenario, path);
-    return replacing(
-      settings.filter((setting) => !isKept(setting)),
-      wanted,
-    );
-  }
-  if (scenario.nemesis?.incidents === undefined || !allowsIncidents || !drawsSettings(seed, options))
-    return settings;
-  return [...settings, ...drawIncident(withSettings(scenario, settings), seed.base, choices, catalogue)];
-}
-
-/**
- * Whether the seed draws values for the settings that the scenario leaves out. It does not if a driver such as the body of a test controls
- * the run, because that relies on the machines and the timing that it asked for.
- */
-export const drawsSettings = ({ strategy }: Seed, { driver }: BuildOptions): boolean =>
-  driver?.controlsRun !== true && strategy.keepsDefaults !== true;
-
-/**
- * Whether the seed may choose a warm-up, in which random faults wait for the first successful operation. Runs with a script or a custom
- * driver have their own timing, and get none.
- */
-export const mayWarmUp = ({ nemesis, workload }: Scenario, { strategy }: Seed, { driver }: BuildOptions) =>
-  nemesis !== undefined && !nemesis.warmUp && !workload.script && !driver && !strategy.skipsWarmUp;
-
-/** The random choices of a run. */
-const createChoices = (seed: Seed, options?: ChoicesOptions): Choices =>
-  new Choices(seed.base, { ...seed.strategy.choices?.(seed), ...options });
-
 /** The latest end of the safety phase that leaves the recovery phase its length. */
 const plannedDurationUs = ({ scenario, phases }: DriverContext): number =>
   scenario.durationUs + phases.delayUs - phases.droppedUs;
@@ -343,7 +253,7 @@ export function finishedRun(run: Run): FinishedRun {
     workloadOptions: run.scenario.workload.options,
     study: run.scenario.study,
     hasDiverged: unexpectedReplies > 0,
-    isApplication: run.driving.context !== undefined && isJudgedAsApplication(run.scenario),
+    isApplication: run.driving.context !== undefined && run.kind.isJudgedAsApplication,
     wallClocks: run.recovery.wallClocks,
     diagnosis,
     retransmittedUs: run.recovery.settledUs,
@@ -387,7 +297,7 @@ const createRecorder = (world: () => World, granted: (f: string) => void): Recor
 
 /** The servers, the clients, the machine of the driver, and the operator. */
 function createMachines(
-  scenario: Scenario,
+  { scenario, profile }: DrawnRun,
   system: System,
   { hasMachine }: Driver,
   driven: AnyProgram,
@@ -396,7 +306,7 @@ function createMachines(
   const { servers, clients } = hostsOf(system, { nodes, spares, clients: workload.clients });
   const ids = servers.map(({ id }) => id);
   // Separate entries of `machines` only count as replicas of each other in a cluster. In an application, each entry is a group of its own.
-  const replicas = isClusterOfPrograms(scenario) ? findReplicas(scenario) : [];
+  const replicas = profile.kind.isClusterOfPrograms ? findReplicas(scenario) : [];
   const all = servers.map(
     ({ id, role, isSpare }): WorldMachine => ({
       id,
@@ -429,11 +339,15 @@ const sitesByMachines = new WeakMap<Machines, HandlerSites>();
 /** How many machines a test may start. */
 const testMachinesMax = 50;
 
-function worldSpec(scenario: Scenario, { messageReader }: Catalogue, { hasMachine }: Driver): WorldSpec {
+function worldSpec(
+  { scenario, profile }: DrawnRun,
+  { messageReader }: Catalogue,
+  { hasMachine }: Driver,
+): WorldSpec {
   const { machines, network, clocks, date, disk, linux, ties, buggify, limits, assumes } = scenario;
   const handlerSites = sitesByMachines.get(machines) ?? new HandlerSites();
   sitesByMachines.set(machines, handlerSites);
-  const hasReplicas = isClusterOfPrograms(scenario);
+  const hasReplicas = profile.kind.isClusterOfPrograms;
   const spec = {
     network,
     clocks: assumes?.skewUsMax === undefined ? clocks : { ...clocks, isWallSteady: true },

@@ -3,12 +3,10 @@
 import type { Scenario } from '../scenario/index.ts';
 import type { BuildOptions, Run } from './build.ts';
 import type { TrialInspection } from './drivers/trial.ts';
-import type { CalibrationCache } from './fault-free-run.ts';
 import type { GuardHooks } from './judging/guard-reports.ts';
 import type { Tap } from './observing/tap.ts';
 import type { Outcome } from './outcome.ts';
-import type { Calibration } from './settings/calibration.ts';
-import type { Observer, RunAside } from './strategy.ts';
+import type { Observer } from './strategy.ts';
 
 /** What the caller of a run can ask of a search method whose seeds consist of many runs. */
 interface MethodControls {
@@ -23,9 +21,7 @@ interface MethodControls {
 }
 
 /** How far a run goes, and what its outcome contains. */
-export interface RunControls
-  extends MethodControls,
-    Omit<BuildOptions, 'driver' | 'setUp' | 'watchTrace' | 'calibration'> {
+export interface RunControls extends MethodControls, Omit<BuildOptions, 'driver' | 'setUp' | 'watchTrace'> {
   /** Only sets the system up and tries the requests, without faults. A mistake becomes a reason of the type `set-up`. */
   readonly isTrial?: boolean;
   /** Measures how well clients were served by the operations of this function only. Default: by all. */
@@ -34,30 +30,15 @@ export interface RunControls
   readonly untilUs?: number;
 }
 
-/**
- * Measures how a system behaves under faults, such as its failover time, in separate runs. It fills in what the scenario's `study` omits.
- */
-export type StudyProcedure = (
-  scenario: Scenario,
-  calibration: Calibration,
-  runAside: RunAside,
-) => Promise<Scenario['study']>;
-
 /** Code that takes part in a run. */
 export interface RunHooks extends Pick<BuildOptions, 'driver' | 'setUp' | 'watchTrace'>, GuardHooks {
   readonly observer?: Observer;
 
-  /** Saves the fault-free run that the settings of all seeds are scaled to. It must only be shared by runs of the same programs. */
-  readonly calibrationCache?: CalibrationCache;
-  /** Saves each scenario with what its checks have learnt from fault-free runs. Only runs of the same programs may share it. */
-  readonly endingsCache?: WeakMap<WeakKey, Scenario>;
-  /** Saves when the system of a regression test is ready. Only runs of the same programs may share it. */
-  readonly readinessCache?: WeakMap<Scenario, number | undefined>;
   /** Saves what a search method has worked out about a scenario for all of its seeds. Only runs of the same programs may share it. */
   readonly methodCache?: WeakMap<WeakKey, unknown>;
   /** Performs the recorded run with which a search method confirms a finding, and may remember it for the report. */
   readonly remember?: (scenario: Scenario, seed: string, run: () => Promise<Outcome>) => Promise<Outcome>;
-  /** Is called with the seed's run before its first event. It is not called for auxiliary runs, such as the fault-free one. */
+  /** Is called with the seed's run before its first event. It is not called for the runs that measure the system. */
   readonly watch?: (run: Run) => void;
   /** With `isTrial`: looks inside the programs during the trial run. */
   readonly inspection?: TrialInspection;

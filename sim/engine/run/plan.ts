@@ -8,7 +8,7 @@ import { same } from '../../check/plain.ts';
 import { invariant } from '../kernel/invariant.ts';
 import type { Scenario, ScriptedOperation } from '../scenario/index.ts';
 import { withFixedLinux } from '../scenario/linux.ts';
-import { drawsReadBack } from '../scenario/scenario.ts';
+import { drawsReadBack, type Plan, type WholePlan } from '../scenario/scenario.ts';
 import { interruptionLabel } from './drivers/interruptions.ts';
 import type { Outcome, RunRecord } from './outcome.ts';
 import { isFinalFault } from './phases/final-faults.ts';
@@ -18,7 +18,7 @@ import { type ChosenSetting, withSettings } from './settings/chosen.ts';
  * @param outcome a run of the scenario, with its record
  * @throws TypeError if the outcome has no record
  */
-export function planOf(scenario: Scenario, outcome: Outcome): Scenario {
+export function planOf(scenario: Scenario, outcome: Outcome): Plan | WholePlan {
   const { script } = recordOf(outcome);
   invariant(
     (script ?? []).every(({ atUs }) => Number.isInteger(atUs) && atUs >= 0),
@@ -36,7 +36,7 @@ export function faultPlanOf(
   scenario: Scenario,
   outcome: Outcome,
   settings: readonly ChosenSetting[] = recordOf(outcome).settings,
-): Scenario {
+): Plan {
   const { phases, checks, core, faults, ending } = recordOf(outcome);
   invariant(
     faults.every(({ atUs }, index) => atUs >= (faults[index - 1]?.atUs ?? 0)),
@@ -59,7 +59,7 @@ export function faultPlanOf(
 }
 
 /** The scenario with these operations, if there are any to give. Either way, its seed makes no more choices about Linux. */
-export const withScript = (scenario: Scenario, script: RunRecord['script']): Scenario =>
+export const withScript = <Kind extends Scenario>(scenario: Kind, script: RunRecord['script']): Kind =>
   script === undefined
     ? withFixedLinux(scenario)
     : { ...scenario, workload: { ...scenario.workload, script } };

@@ -2,7 +2,7 @@
 
 import type { LockLog } from '../../check/index.ts';
 import type { Choices, ChoicesOptions, Odds, Tape } from '../kernel/choices.ts';
-import type { Scenario } from '../scenario/index.ts';
+import type { DrawnScenario, Scenario } from '../scenario/scenario.ts';
 import type { RunningFaults } from '../world/faults/faults.ts';
 import type { Nemesis } from '../world/faults/nemesis.ts';
 import type { FaultScript } from '../world/faults/script.ts';
@@ -12,8 +12,7 @@ import type { NearMisses } from './observing/near-misses.ts';
 import type { AttackTally, SingleFaultTally } from './outcome.ts';
 import type { Phases } from './phases/phases.ts';
 import type { Recovery } from './phases/recovery.ts';
-import type { Calibration } from './settings/calibration.ts';
-import type { Census } from './settings/census.ts';
+import type { Profile } from './profile/profile.ts';
 import type { ChosenSetting } from './settings/chosen.ts';
 
 /** A way to look for failures. A seed names the one that its run uses: `17+events`. */
@@ -41,8 +40,8 @@ export interface Strategy {
   readonly skipsWarmUp?: boolean;
   /** The odds that its seeds draw a contended run: a few clients that keep using one key. Default: one in three. */
   readonly contention?: Odds;
-  /** Lists the steps of the system in runs of its own. Its seeds find the result in their calibration. */
-  takeCensus?(scenario: Scenario, calibration: Calibration, runAside: RunAside): Promise<Census>;
+  /** Whether its seeds need the census of the profile, which is costly to take. */
+  readonly needsCensus?: boolean;
   /** How random choices are made. Default: all are drawn from the seed. */
   choices?(seed: Seed): ChoicesOptions;
   /** Called before the first event. It may only cause what the scenario allows, or its failures would not be bugs. */
@@ -52,15 +51,25 @@ export interface Strategy {
 /** Performs a run that no check judges, before the first seed. */
 export type RunAside = (scenario: Scenario, seed: Seed) => Promise<unknown>;
 
+/** What strategies read of the profile. It has no calibration if no time is left open. */
+type KnownSystem = Pick<Profile, 'kind' | 'isBuiltIn' | 'calibration' | 'census'>;
+
 /** What a strategy knows when it chooses settings. */
-interface DrawnSeed {
+interface DrawnSeed extends KnownSystem {
   /** As it was parsed, so it tells which settings are open. */
   readonly given: Scenario;
   /** With the settings that the seed has drawn. */
-  readonly scenario: Scenario;
+  readonly scenario: DrawnScenario;
   readonly choices: Choices;
-  /** Undefined if no time is left open. */
-  readonly calibration: Calibration | undefined;
+}
+
+/** All that a seed has decided before its run. */
+export interface DrawnRun extends Pick<RunContext, 'given' | 'scenario' | 'seed' | 'settings'> {
+  readonly profile: KnownSystem;
+  /** The run goes on with these, so that its record also has the choices of its settings. */
+  readonly choices: Choices;
+  /** How many events the system needs to start, if that has been measured. */
+  readonly startEvents: number | undefined;
 }
 
 /** What decides which strategies suit a sweep. */
@@ -76,11 +85,11 @@ export interface SearchSubject
 }
 
 /** A run before its first event. */
-export interface RunContext {
+export interface RunContext extends KnownSystem {
   /** As it was parsed, so it tells which settings were open. */
   readonly given: Scenario;
   /** With the settings that the seed has chosen. */
-  readonly scenario: Scenario;
+  readonly scenario: DrawnScenario;
   readonly seed: Seed;
   readonly world: World;
   readonly faults: RunningFaults;
@@ -92,8 +101,6 @@ export interface RunContext {
   readonly recovery: Recovery;
   readonly pacing: Pacing;
   readonly nearMisses: NearMisses;
-  /** Undefined if no time is left open. */
-  readonly calibration: Calibration | undefined;
   readonly attacks: AttackTally;
   readonly singleFaults: SingleFaultTally;
   /** What the seed has drawn. `scenario` has these values. */

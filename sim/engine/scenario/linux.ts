@@ -29,7 +29,7 @@ export const openLinuxChoices = ({ linux = {}, machines, workload }: Scenario): 
     : [];
 
 /** The scenario in which the choices that were up to the seed are off. */
-export function withFixedLinux(scenario: Scenario): Scenario {
+export function withFixedLinux<Kind extends Scenario>(scenario: Kind): Kind {
   const open = openLinuxChoices(scenario);
   if (open.length === 0) return scenario;
   return {

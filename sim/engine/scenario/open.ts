@@ -10,7 +10,7 @@ import { isUntimed } from '../world/faults/script.ts';
 import { alternativesOf, countsOf } from './alternatives.ts';
 import { type Catalogue, isBuiltIn } from './catalogue/catalogue.ts';
 import { classOf } from './catalogue/check-timing.ts';
-import { hasShortRuns, isCluster, isClusterOfPrograms, mayLoseServers, runsClientCode } from './cluster.ts';
+import { systemKindOf } from './kind.ts';
 import { holdsObjects } from './machines/objects.ts';
 import { protocolsOf, soleProtocol } from './machines/spec.ts';
 import { systemOf } from './machines/system.ts';
@@ -96,7 +96,7 @@ export function withIncidents(scenario: Scenario, written: DataMap, catalogue: C
     nemesis === undefined ||
     isDescribed ||
     protocolsOf(machines).length > 0 ||
-    isCluster(scenario) ||
+    systemKindOf(scenario).isCluster ||
     !isRandom(scenario, catalogue)
   )
     return scenario;
@@ -129,12 +129,13 @@ function isWritten(data: unknown, [key, ...rest]: readonly string[]): boolean {
 export function drawableSettings(scenario: Scenario, catalogue: Catalogue): string[] {
   // Only scenarios with random, short runs draw settings. The others describe one particular system, course of events or measurement, so
   // what they leave out keeps its default.
-  if (!isRandom(scenario, catalogue) || !hasShortRuns(scenario)) return [];
+  if (!isRandom(scenario, catalogue) || !systemKindOf(scenario).hasShortRuns) return [];
   const { network, workload, assumes, nemesis } = scenario;
   const { roles, options, clients } = systemOf(scenario, catalogue);
   // The number of servers is fixed if the entry gives a `count`, and always for programs, which know their peers from their own
   // configuration.
-  const isCounted = isClusterOfPrograms(scenario) || soleProtocol(scenario.machines)?.count !== undefined;
+  const isCounted =
+    systemKindOf(scenario).isClusterOfPrograms || soleProtocol(scenario.machines)?.count !== undefined;
   const sizes = Object.keys(roles).filter((name) => !isCounted && countsOf(roles[name]!).length > 0);
   const names = (section: string, keys: readonly string[]) => keys.map((key) => `${section}.${key}`);
   const varying = (table: OptionTable) =>
@@ -151,7 +152,7 @@ export function drawableSettings(scenario: Scenario, catalogue: Catalogue): stri
       ([name, { count, countMax = Infinity }]) => (scenario.nodes[name] ?? count) + sparesDefault <= countMax,
     );
   const hasClients = workload.clients > 0 && operations?.length !== 0;
-  const mayOverlap = runsClientCode(scenario) && !assumes?.sequentialClients;
+  const mayOverlap = systemKindOf(scenario).runsClientCode && !assumes?.sequentialClients;
   // Whether experiments measure the system's timeouts before the sweep. Not for a built-in protocol, whose timeouts are known; not for
   // locks, whose clients wait for each other and whose lease sets the pace; and not for a test of objects, which may start other machines
   // in each run.
@@ -167,7 +168,7 @@ export function drawableSettings(scenario: Scenario, catalogue: Catalogue): stri
     ...names('options', varying(options)),
     ...(mayEndEarly(scenario) ? ['duration'] : []),
     'recovery',
-    ...(scenario.core === 'majority' || mayLoseServers(scenario) ? ['core'] : []),
+    ...(scenario.core === 'majority' || systemKindOf(scenario).mayLoseServers ? ['core'] : []),
     ...names('network', [
       ...(hasOneLatency && mayBeSlow ? ['latency'] : []),
       ...(allowsPackets('loss') ? ['loss'] : []),
@@ -178,7 +179,9 @@ export function drawableSettings(scenario: Scenario, catalogue: Catalogue): stri
     ...(mayBeSlow ? ['disk.sync'] : []),
     ...(hasClients ? ['workload.rate', 'workload.keys'] : []),
     ...names('workload', [...new Set([...varying(workloadOptions), ...Object.keys(inBulk)])]),
-    ...(isClusterOfPrograms(scenario) && 'timeout' in workloadOptions ? ['workload.timeout'] : []),
+    ...(systemKindOf(scenario).isClusterOfPrograms && 'timeout' in workloadOptions
+      ? ['workload.timeout']
+      : []),
     ...names('workload', preserving ? [preserving.option] : []),
     ...swarmPaths,
     ...(isStudied ? ['study'] : []),

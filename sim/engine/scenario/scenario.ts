@@ -1,4 +1,7 @@
-/** A scenario as plain data, with all defaults filled in. `schema.ts` describes how files write it. */
+/**
+ * A scenario as plain data, in its three stages. It is written (`Scenario`), a seed draws what it leaves open (`DrawnScenario`), and the
+ * run of that seed leaves a `Plan`.
+ */
 
 import type { HostId, Ratio } from '../../../protocols/host.ts';
 import type { OptionValues } from '../../../protocols/options.ts';
@@ -22,6 +25,7 @@ import type { ReplicaSets } from './replicas/sets.ts';
 import type { SavedRun } from './saved-run.ts';
 import type { ClusterStudy } from './study.ts';
 
+/** A scenario as it was written, with all defaults filled in. `notation/schema.ts` describes its files. */
 export interface Scenario {
   readonly schema: 1;
   readonly name: string;
@@ -48,23 +52,9 @@ export interface Scenario {
   readonly durationUs: number;
   /** The length of the recovery phase after it, in which the core has no faults. */
   readonly recoveryUs: number;
-  /** The safety phase ends after so many events, and the recovery phase as soon as clients are served again. Only a seed sets this. */
-  readonly shortRunEvents?: number;
   /** The settings that have their defaults again in the recovery phase. */
   readonly temporary?: Readonly<Partial<Record<TemporarySetting, true>>>;
   readonly core: Core;
-  /**
-   * Whether the servers outside `core` are always down in the recovery phase, instead of only in half of the runs. Only a seed sets this.
-   */
-  readonly killsOutsideCore?: boolean;
-  /**
-   * Set if this is the unchanged plan of a run: the record of its settings, faults and operations. It is judged as strictly as that run
-   * was, and not as leniently as a script. Files never have this field.
-   */
-  readonly planned?: {
-    /** Whether its `readBack` was the choice of the seed, rather than of the scenario. */
-    readonly isReadBackDrawn: boolean;
-  };
   /** What follows the recovery phase. By default the seed decides, within what the nemesis allows. */
   readonly readBack?: ReadBackKind;
   /** When the workload's probes run. By default the seed decides, if the scenario has the check `progress`. */
@@ -122,9 +112,44 @@ export interface Scenario {
   readonly isOriginalRun?: true;
 }
 
+/** A scenario with the settings of one seed, so that nothing in it varies. Its faults and operations may still be left to chance. */
+export interface DrawnScenario extends Scenario {
+  readonly varied?: never;
+  readonly lockPauses?: true;
+  /** The safety phase ends after so many events, and the recovery phase as soon as clients are served again. */
+  readonly shortRunEvents?: number;
+  /** Whether the servers outside `core` are always down in the recovery phase, instead of only in half of the runs. */
+  readonly killsOutsideCore?: boolean;
+}
+
+/** A scenario that lists the settings and the faults of one run, and its operations if its workload can be scripted. */
+export interface Plan extends Scenario {
+  readonly varied?: never;
+  readonly lockPauses?: true;
+  readonly nemesis?: never;
+  readonly standbyChecks?: never;
+}
+
+/** A plan with all operations of its run. It is judged as strictly as that run was, and not as leniently as a script. No file holds one. */
+export interface WholePlan extends Plan {
+  readonly planned: {
+    /** Whether its `readBack` was the choice of the seed, rather than of the scenario. */
+    readonly isReadBackDrawn: boolean;
+  };
+}
+
+export const isWholePlan = (scenario: Scenario): scenario is WholePlan => 'planned' in scenario;
+
+/** The scenario as a file would have it, so that it is judged as a script. */
+export function asScript(scenario: Scenario): Scenario {
+  if (!isWholePlan(scenario)) return scenario;
+  const { planned: _, ...script } = scenario;
+  return script;
+}
+
 /** Whether the operations were chosen by hand or by shrinking, and may therefore be too few to show anything. */
-export const isScripted = ({ workload, planned }: Scenario): boolean =>
-  workload.script !== undefined && planned === undefined;
+export const isScripted = (scenario: Scenario): boolean =>
+  scenario.workload.script !== undefined && !isWholePlan(scenario);
 
 /** Whether it is up to the seed when faults occur: there is a nemesis, or a listed fault has no time. */
 export const hasRandomFaults = ({ nemesis, faults }: Pick<Scenario, 'nemesis' | 'faults'>): boolean =>
@@ -318,5 +343,5 @@ export interface AtLeast {
 }
 
 /** Whether the seed has chosen the final faults. */
-export const drawsReadBack = ({ planned, readBack }: Scenario): boolean =>
-  planned?.isReadBackDrawn ?? readBack === undefined;
+export const drawsReadBack = (scenario: Scenario): boolean =>
+  isWholePlan(scenario) ? scenario.planned.isReadBackDrawn : scenario.readBack === undefined;

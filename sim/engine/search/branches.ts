@@ -8,13 +8,13 @@ import { hashText } from '../kernel/choices.ts';
 import type { NearMiss } from '../run/observing/near-misses.ts';
 import type { Outcome } from '../run/outcome.ts';
 import type { Observer } from '../run/strategy.ts';
-import { hasShortRuns } from '../scenario/cluster.ts';
 import type { Scenario } from '../scenario/index.ts';
+import { systemKindOf } from '../scenario/kind.ts';
 import { branchSeed, isBranch, rootOf } from './seed.ts';
 
 /** Whether a scenario has faults to inject, and runs that are cheap enough to repeat. */
 export const gainsFromBranches = (scenario: Scenario): boolean =>
-  scenario.nemesis !== undefined && hasShortRuns(scenario);
+  scenario.nemesis !== undefined && systemKindOf(scenario).hasShortRuns;
 
 /** A near miss of a run, as plain data. */
 export interface NotedNearMiss extends Pick<NearMiss, 'name' | 'source'> {

@@ -3,8 +3,8 @@
  * computer and with any number of workers.
  */
 import type { Outcome } from '../run/outcome.ts';
-import { hasShortRuns } from '../scenario/cluster.ts';
 import type { Scenario } from '../scenario/index.ts';
+import { systemKindOf } from '../scenario/kind.ts';
 import { runsProcesses } from '../scenario/machines/spec.ts';
 import { isOfSingleFaults } from './seed.ts';
 import { seedsBetween } from './seeds.ts';
@@ -31,7 +31,7 @@ export type RunCost = Pick<Outcome, 'seed' | 'events' | 'systemCalls' | 'isAbort
 
 /** Whether more seeds try more: each is a short, random run of a cluster that should pass. */
 export const gainsFromEffort = (scenario: Scenario): boolean =>
-  hasShortRuns(scenario) &&
+  systemKindOf(scenario).hasShortRuns &&
   scenario.expect.verdict === 'passed' &&
   scenario.workload.script === undefined &&
   scenario.regression === undefined;

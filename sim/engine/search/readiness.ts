@@ -3,38 +3,12 @@
  * a system that does not answer yet, and pass.
  */
 
-import type { Pump } from '../kernel/loop.ts';
-import { calibrate, measuredScenario } from '../run/fault-free-run.ts';
-import { guardHooksOf } from '../run/judging/guard-reports.ts';
-import type { RunHooks } from '../run/options.ts';
-import { runOnce } from '../run/run.ts';
-import type { Calibration } from '../run/settings/calibration.ts';
-import { plainSeed } from '../run/strategy.ts';
-import type { Catalogue } from '../scenario/catalogue/catalogue.ts';
 import type { Scenario } from '../scenario/index.ts';
 import { withPatientClients } from '../scenario/slow-start.ts';
 import type { TimedFault } from '../world/spec.ts';
 
 /** The number of the seed that a saved failure pins. With it, the same server is likely to lead, and as soon. */
 export const pinnedBaseOf = ({ seeds }: Scenario): string | undefined => /^\d+/.exec(seeds[0] ?? '')?.[0];
-
-/** When the first write succeeds in a run without faults. Undefined if the system never works. */
-export async function measureReadyUs(
-  scenario: Scenario,
-  catalogue: Catalogue,
-  pump: Pump,
-  hooks: RunHooks,
-): Promise<number | undefined> {
-  const { readinessCache, setUp } = hooks;
-  if (readinessCache?.has(scenario)) return readinessCache.get(scenario);
-  const seed = plainSeed(pinnedBaseOf(scenario) ?? '1');
-  const options = { observer: calibrate, setUp, ...guardHooksOf(hooks) };
-  const { outcome } = await runOnce(measuredScenario(scenario), seed, catalogue, pump, options);
-  const readyUs = (outcome.observed as Calibration).start?.expectedUs;
-  // A run also ends as `unsupported` if a module has yet to be loaded. It then starts again, so its measurement must not be cached.
-  if (outcome.unsupported === undefined) readinessCache?.set(scenario, readyUs);
-  return readyUs;
-}
 
 /** A fix that adds a sync or a round trip moves the first write by less than this, and is no reason to leave the saved timing. */
 const noiseUsMax = 25_000;

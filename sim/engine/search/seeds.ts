@@ -1,7 +1,7 @@
 /** Which seeds a sweep runs, and how machines share them. */
 
 import type { SearchSubject, Strategy } from '../run/strategy.ts';
-import { isClusterOfPrograms } from '../scenario/cluster.ts';
+import { systemKindOf } from '../scenario/kind.ts';
 import { runsProcesses } from '../scenario/machines/spec.ts';
 import { isOpen } from '../scenario/open.ts';
 import { failsWithinDefault, type Scenario } from '../scenario/scenario.ts';
@@ -51,7 +51,9 @@ function rotationOf(scenario: SearchSubject): Strategy[] {
   if (few.appliesTo(scenario)) return rotations.objects.filter((strategy) => strategy.appliesTo(scenario));
   const usual = isOpen(scenario, 'duration') ? rotations.shortRuns : rotations.longRuns;
   const rotation =
-    isClusterOfPrograms(scenario) && attacks.appliesTo(scenario) ? rotations.attacksFirst : usual;
+    systemKindOf(scenario).isClusterOfPrograms && attacks.appliesTo(scenario)
+      ? rotations.attacksFirst
+      : usual;
   return rotation.filter((strategy) => strategy.appliesTo(scenario));
 }
 
@@ -73,7 +75,7 @@ const furtherSeedsMax = 100;
  */
 export function seedsForEvidence(scenario: Scenario, seeds: readonly string[]): string[] {
   const { nemesis, machines, expect } = scenario;
-  const areCheap = !runsProcesses(machines) || isClusterOfPrograms(scenario);
+  const areCheap = !runsProcesses(machines) || systemKindOf(scenario).isClusterOfPrograms;
   if (!areCheap || nemesis === undefined || expect.verdict !== 'passed' || seeds.length < 2) return [];
   const last = Number.parseInt(seeds.at(-1)!, 10) || 0;
   return seedsBetween(last + 1, last + furtherSeedsMax, scenario).filter((seed) => !seeds.includes(seed));

@@ -1,21 +1,23 @@
-/** Runs a seed that is given as text, with the search method of its scenario and the strategy that it names. */
+/** The way from a seed to an outcome: measure the system unless that has been done, draw the settings, and run them. */
 
+import { invariant } from '../kernel/invariant.ts';
 import type { Pump } from '../kernel/loop.ts';
-import type { Run } from '../run/build.ts';
 import type { RunControls, RunHooks } from '../run/options.ts';
 import type { Outcome } from '../run/outcome.ts';
-import { runScenario } from '../run/run.ts';
+import { missingParts, type Profile } from '../run/profile/profile.ts';
+import { runOnce } from '../run/run.ts';
+import { tryStart } from '../run/trial.ts';
 import type { Catalogue } from '../scenario/catalogue/catalogue.ts';
 import type { Scenario } from '../scenario/index.ts';
 import { isUntimed } from '../world/faults/script.ts';
 import { observeNearMisses } from './branches.ts';
 import { methodOf } from './method.ts';
-import { measureReadyUs } from './readiness.ts';
+import { measureSystem } from './profile/measure.ts';
+import { partsFor } from './profile/needs.ts';
 import { parseSeed } from './seed.ts';
-import { studySystem } from './strategies/attacks/study.ts';
 import { observeAlternatives } from './strategies/fault-free.ts';
 import { aimingUntimedFaults } from './strategies/untimed/untimed.ts';
-import { asPlayed, faultless } from './timings.ts';
+import { asPlayed, isTimedFromReady } from './timings.ts';
 
 /** The observers by name. Settings refer to them by name, because a function cannot be sent to a worker. */
 const observers = { alternatives: observeAlternatives, 'near-misses': observeNearMisses };
@@ -27,21 +29,9 @@ export interface RunSettings extends RunControls {
 }
 
 /** All options of a run. */
-export interface RunOptions extends RunSettings, Omit<RunHooks, 'observer'> {}
-
-/** Names some work in the line of progress. */
-async function whileDoing<Result>(
-  activity: string,
-  { heartbeat }: Pump,
-  work: () => Promise<Result>,
-): Promise<Result> {
-  const before = heartbeat.activity;
-  heartbeat.activity = activity;
-  try {
-    return await work();
-  } finally {
-    heartbeat.activity = before;
-  }
+export interface RunOptions extends RunSettings, Omit<RunHooks, 'observer'> {
+  /** Of this scenario and its programs, with all parts that the seed needs. Default: the system is measured for this run alone. */
+  readonly profile?: Profile | undefined;
 }
 
 /**
@@ -51,33 +41,29 @@ async function whileDoing<Result>(
  */
 export async function simulate(
   scenario: Scenario,
-  seed: string,
+  text: string,
   catalogue: Catalogue,
   pump: Pump,
-  { observe, ...options }: RunOptions = {},
+  { observe, profile: shared, ...options }: RunOptions = {},
 ): Promise<Outcome> {
-  const parsed = parseSeed(seed);
-  const isTimedFromReady = scenario.saved?.readyUs !== undefined || parsed.strategy === faultless;
-  const readyUs = isTimedFromReady ? await measureReadyUs(scenario, catalogue, pump, options) : undefined;
-  const runWorld = (watch?: (run: Run) => void) => {
-    const [played, chosen] = asPlayed(scenario, parsed, catalogue, readyUs);
-    const observer = observe && { observer: observers[observe] };
-    return runScenario(
-      played,
-      played.faults.some(isUntimed) ? { ...chosen, strategy: aimingUntimedFaults(chosen.strategy) } : chosen,
-      catalogue,
-      pump,
-      Object.assign(watch ? { watch, ...options } : options, observer),
-      (...given) =>
-        whileDoing('studying the cluster before the first seed', pump, () => studySystem(...given)),
-    );
+  const seed = parseSeed(text);
+  const parts = partsFor(scenario, text, catalogue, options);
+  const profile = shared ?? (await measureSystem(scenario, { parts }, catalogue, pump, options));
+  invariant(missingParts(profile, parts).length === 0, 'a system is measured before its seeds run');
+
+  const readyUs = isTimedFromReady(scenario, seed) ? profile.readiness?.readyUs : undefined;
+  const runWorld = async (watchWorld?: RunHooks['watch']) => {
+    const [played, chosen] = asPlayed(scenario, seed, catalogue, readyUs);
+    if (options.isTrial) return tryStart(played, chosen.base, catalogue, pump, options);
+    const strategy = played.faults.some(isUntimed) ? aimingUntimedFaults(chosen.strategy) : chosen.strategy;
+    const hooks = {
+      ...options,
+      profile,
+      watch: options.watch ?? watchWorld,
+      observer: observe && observers[observe],
+    };
+    return (await runOnce(played, { ...chosen, strategy }, catalogue, pump, hooks)).outcome;
   };
-  const outcome = await methodOf({ scenario, catalogue }).run({
-    seed: parsed,
-    catalogue,
-    pump,
-    options,
-    runWorld,
-  });
+  const outcome = await methodOf({ scenario, catalogue }).run({ seed, catalogue, pump, options, runWorld });
   return readyUs === undefined ? outcome : { readyUs, ...outcome };
 }

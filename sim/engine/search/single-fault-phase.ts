@@ -4,8 +4,8 @@
  */
 import { same } from '../../check/plain.ts';
 import type { Outcome } from '../run/outcome.ts';
-import { isClusterOfPrograms } from '../scenario/cluster.ts';
 import type { Scenario } from '../scenario/index.ts';
+import { systemKindOf } from '../scenario/kind.ts';
 import { affordableSeeds, gainsFromEffort, type RunCost, totalWorkOf, workOf } from './effort.ts';
 import type { AskedSeeds } from './method.ts';
 import { isOfSingleFaults, singleFaultSeed } from './seed.ts';
@@ -27,7 +27,7 @@ interface Request {
 type Played = RunCost & Pick<Outcome, 'isCutShort' | 'singleFaults'>;
 
 export const hasSingleFaultPhase = (scenario: Scenario): boolean =>
-  isClusterOfPrograms(scenario) && gainsFromEffort(scenario) && singleFaults.appliesTo(scenario);
+  systemKindOf(scenario).isClusterOfPrograms && gainsFromEffort(scenario) && singleFaults.appliesTo(scenario);
 
 /**
  * Divides a sweep into the seeds of the phase, as far as its outcomes tell, and the others. With an effort, the phase comes on top of the

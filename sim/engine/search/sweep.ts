@@ -3,9 +3,9 @@
 import { distinctBy } from '../../check/collections.ts';
 import { causeOf, isTolerated } from '../run/judging/causes.ts';
 import type { Outcome } from '../run/outcome.ts';
-import { hasShortRuns } from '../scenario/cluster.ts';
 import { guaranteesIn, knownBugsIn } from '../scenario/guarantees.ts';
 import type { Scenario } from '../scenario/index.ts';
+import { systemKindOf } from '../scenario/kind.ts';
 import { isMaelstromNode, protocolsOf } from '../scenario/machines/spec.ts';
 import { isOpen } from '../scenario/open.ts';
 import { isOnlyTried } from '../scenario/scenario.ts';
@@ -224,7 +224,9 @@ function inconclusiveReasons(
       .map((of): SweepReason => ({ type: 'too-few', of, median: medians[of], required: required[of] })),
     ...(isFew ? [] : neverTrue).map((check): SweepReason => ({ type: 'never-true', check, seeds })),
     // One seed asks for one particular run, and a few runs of an application are too slow to be followed by more.
-    ...(seeds === 1 || (isFew && !hasShortRuns(scenario)) ? [] : idleNemesis(scenario, outcomes)),
+    ...(seeds === 1 || (isFew && !systemKindOf(scenario).hasShortRuns)
+      ? []
+      : idleNemesis(scenario, outcomes)),
   ];
 }
 

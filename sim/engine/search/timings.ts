@@ -101,6 +101,10 @@ function patientSeeds(scenario: Scenario, outcomes: readonly Outcome[]): string[
   );
 }
 
+/** Whether the times of a seed count from when the system is ready. */
+export const isTimedFromReady = ({ saved }: Scenario, { strategy }: Seed): boolean =>
+  saved?.readyUs !== undefined || strategy === faultless;
+
 /**
  * The scenario and the random choices that any seed of a scenario stands for.
  * @param readyUs when the system is ready now, if the scenario says when it was

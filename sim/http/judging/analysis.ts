@@ -1,7 +1,6 @@
 /** What the HTTP layer adds to each run: the requests that programs and balancers have seen, and why a request has hung or crashed. */
 
 import type { AnalysedRun, RunAnalysis } from '../../engine/run/plugin.ts';
-import { isComparedSerially } from '../../engine/scenario/self-model.ts';
 import { ReceivedRequests } from '../../programs/requests.ts';
 import type { Forwarded } from '../forwarding.ts';
 import { Deployments } from '../forwarding.ts';
@@ -14,7 +13,7 @@ const errorChecks = ['requests-answered', 'graceful-shutdown'];
 export const requestAnalysis: RunAnalysis = {
   factsOf: (run) => ({ forwarded: undisturbedRequests(run) }),
   exercisedIn(run) {
-    const received = isComparedSerially(run.scenario.workload) ? receivedIn(run) : [];
+    const received = run.kind.isComparedSerially ? receivedIn(run) : [];
     return received.length > 0 ? { received } : {};
   },
   explainCrash: explainedCrash,

@@ -3,7 +3,6 @@
 import type { Violation } from '../../check/index.ts';
 import { errorText } from '../../engine/run/judging/assertions.ts';
 import type { AnalysedRun } from '../../engine/run/plugin.ts';
-import { isJudgedAsApplication } from '../../engine/scenario/cluster.ts';
 import type { Machine } from '../../engine/world/machines/machine.ts';
 import type { Crash } from '../evidence.ts';
 import { routeText } from '../evidence.ts';
@@ -15,7 +14,7 @@ import { routeOf, sentAlongside } from './requests.ts';
 export function explainedCrash(violation: Violation, machine: Machine, run: AnalysedRun): Violation {
   const { accesses, disturbances } = run.world.programs;
   const [{ evidence }, ending] = [violation, accesses.endings.get(machine.id)];
-  if (evidence?.type !== 'error' || !ending || !isJudgedAsApplication(run.scenario)) return violation;
+  if (evidence?.type !== 'error' || !ending || !run.kind.isJudgedAsApplication) return violation;
   const { task, error, ...facts } = ending;
   const fault = run.faults.started.length > 0 ? 'fault' : disturbances.periods.at(-1)?.kind;
   const isStart = accesses.starting.has(machine.id) || (!fault && run.recorder.history().length === 0);

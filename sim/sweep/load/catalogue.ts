@@ -3,8 +3,8 @@
 import { resolve } from 'node:path';
 import { isMap } from '../../check/plain.ts';
 import type { Catalogue } from '../../engine/scenario/catalogue/catalogue.ts';
-import { callsFunctions } from '../../engine/scenario/cluster.ts';
 import type { Programs } from '../../engine/scenario/index.ts';
+import { systemKindOf } from '../../engine/scenario/kind.ts';
 import { protocolsOf, runsProcesses, unnamed } from '../../engine/scenario/machines/spec.ts';
 import { isModulePath } from '../../engine/scenario/module-path.ts';
 import { noteProject } from '../../programs/secrets/secrets.ts';
@@ -50,7 +50,7 @@ export async function loadCatalogue(
     loaded = { ...loaded, ...(await withInvariants(loaded, Object.values(invariants))) };
   }
   const run = workload?.settings?.run;
-  if (callsFunctions({ machines, workload })) {
+  if (systemKindOf({ machines, workload }).callsFunctions) {
     const { withFunctionCalls } = await import('./function-calls.ts');
     loaded = { ...loaded, ...(await withFunctionCalls(loaded, workload?.settings ?? {}, compilerOutputs)) };
   } else if (typeof run === 'string') {

@@ -2,8 +2,8 @@
 
 import type { HostId } from '../../../protocols/host.ts';
 import type { Outcome, RunReason, Violation } from '../../engine/index.ts';
-import { settingsOf } from '../../engine/run/build.ts';
-import { withSettings } from '../../engine/run/settings/chosen.ts';
+import { unmeasuredProfile } from '../../engine/run/profile/profile.ts';
+import { draw } from '../../engine/run/settings/draw.ts';
 import { missingMethodError } from '../../engine/scenario/catalogue/implemented.ts';
 import { hostsOf } from '../../engine/scenario/hosts.ts';
 import { runsProcesses } from '../../engine/scenario/machines/spec.ts';
@@ -68,7 +68,8 @@ export function hostIn(
   seed: string,
   index: number,
 ): HostId | undefined {
-  const scenario = withSettings(given, settingsOf(given, parseSeed(seed), catalogue, {}));
+  // The numbers of machines do not depend on what is measured.
+  const { scenario } = draw(given, unmeasuredProfile(given, catalogue), parseSeed(seed), catalogue);
   const { servers, clients } = hostsOf(systemOf(given, catalogue), {
     ...scenario,
     clients: scenario.workload.clients,

@@ -2,7 +2,7 @@
 
 import type { OrderCounts } from '../../engine/explain/suspects/rare-orders.ts';
 import type { Cause, Difference, Outcome, RunSettings, Scenario, Violation } from '../../engine/index.ts';
-import type { Calibration } from '../../engine/run/settings/calibration.ts';
+import type { Profile, ProfilePart } from '../../engine/run/profile/profile.ts';
 import type { Coverage } from '../../engine/search/coverage.ts';
 import type { ShrinkBudget } from '../../engine/search/shrink/budget.ts';
 import type { ShrinkProgress } from '../../engine/search/shrink/shrinker.ts';
@@ -10,6 +10,8 @@ import type { Shrunk } from '../../engine/search/shrink/shrunk.ts';
 import type { FilesByRun, FilesRead } from '../../platform/files-read.ts';
 import type { Transcripts } from '../../programs/databases/replies.ts';
 import type { Servers } from '../../programs/databases/server-facts.ts';
+import type { Batch } from '../../sandbox/threads/workers.ts';
+import type { Loaded } from '../load/load.ts';
 import type { LiveJob, LiveView } from './live-job.ts';
 
 /** Shared by all jobs of a sweep. */
@@ -27,10 +29,15 @@ export interface Shared {
   readonly executed?: Int32Array;
 }
 
-/** The measurements of a system, and the files that were read for them. Every result that builds on the former depends on the latter. */
-export interface Study {
-  readonly calibration: Calibration;
+/** The profile of a system, and the files that were read to measure it. Every result that builds on the former depends on the latter. */
+export interface Measurement {
+  readonly profile: Profile;
   readonly filesRead: FilesRead | undefined;
+}
+
+/** Measures parts of a profile, and results in a `Measurement`. Without any parts, it only has its worker load the programs. */
+export interface MeasuringJob extends Pick<Job, 'coverage' | 'findsCode' | 'measurement'> {
+  readonly measures: readonly ProfilePart[];
 }
 
 export interface Job {
@@ -52,10 +59,8 @@ export interface Job {
   readonly twice?: 'at once' | 'after another';
   /** The fingerprint of an earlier run of the seed. Run it again, and compare. */
   readonly repeats?: string;
-  /** Only perform the runs that measure the system before this seed, and report their `calibration`. */
-  readonly studies?: true;
-  /** What another worker has measured, so that this one need not. */
-  readonly study?: Study;
+  /** What has been measured so far. */
+  readonly measurement?: Measurement | undefined;
   /** Take a live run further. All jobs of one run must go to the same worker. */
   readonly live?: LiveJob;
   /** Shrink the failure of this seed. */
@@ -79,11 +84,10 @@ export interface JobResult {
   /** The places of functions that the worker called for the first time. This depends on what it has done before. */
   readonly newCode?: readonly string[];
   readonly outcome: Outcome;
-  /** What the programs have read in this worker so far. For a study, it is what they have read while they were measured. */
+  /** What the programs have read in this worker so far. */
   readonly filesRead?: FilesRead;
   /** What the original and the shrunk run have read, if they have failed. */
   readonly filesByRun?: FilesByRun;
-  readonly calibration?: Calibration;
   readonly live?: LiveView;
   readonly replies?: Transcripts;
   /** What the job's `inspection` has found. */
@@ -95,6 +99,17 @@ export interface JobResult {
   /** How many events the runs of shrinking have had in all. */
   readonly shrinkEvents?: number;
   readonly orderCounts?: OrderCounts;
+}
+
+/** Jobs of one scenario. A job that ends without a result has the outcome of an aborted run. */
+export interface JobBatch extends Omit<Batch<Job, JobResult>, 'shared' | 'onAborted'> {
+  /** Whether a job that throws an error fails the batch instead. */
+  readonly throwsErrors?: boolean;
+}
+
+/** Runs the jobs of a sweep, here or elsewhere. */
+export interface JobRunner {
+  run(loaded: Loaded, batch: JobBatch): Promise<'finished' | 'aborted'>;
 }
 
 const slots = { runs: 0, gains: 1, faults: 2, operations: 3, nodes: 4, isStopped: 5 } as const;

@@ -1,4 +1,4 @@
-/** The job of a worker: one scenario with one seed. */
+/** What a worker does with a job: it measures a system, or runs one of its seeds. */
 
 import { methodOf } from '../../engine/search/method.ts';
 import { type FileLog, startFileLog } from '../../platform/files-read.ts';
@@ -10,10 +10,10 @@ import { loadCatalogue, type Resolved } from '../load/catalogue.ts';
 import type { Plugins } from '../load/plugins.ts';
 import { FirstCalls } from './coverage/first-calls.ts';
 import type { CoverageMeter } from './coverage/meter.ts';
-import type { Job, JobResult, Shared } from './job-data.ts';
+import type { Job, JobResult, Measurement, MeasuringJob, Shared } from './job-data.ts';
 import { activeMutant } from './job-data.ts';
 import { LiveSlot } from './live-job.ts';
-import { performJob } from './perform.ts';
+import { performJob, performMeasuring } from './perform.ts';
 
 // Held for the lifetime of the worker, so that modules loaded later cannot keep unguarded functions.
 holdGuards(() => {});
@@ -29,45 +29,66 @@ let meter: CoverageMeter | undefined;
 let firstCalls: FirstCalls | undefined;
 const liveSlot = new LiveSlot();
 
-export async function work(plugins: Plugins, job: Job, context: JobContext): Promise<JobResult> {
+export function work(
+  plugins: Plugins,
+  job: Job | MeasuringJob,
+  context: JobContext,
+): Promise<JobResult | Measurement> {
+  if (job.findsCode) firstCalls ??= new FirstCalls();
+  return 'measures' in job ? measure(plugins, job, context) : perform(plugins, job, context);
+}
+
+async function measure(plugins: Plugins, job: MeasuringJob, context: JobContext): Promise<Measurement> {
+  await liveSlot.clear();
+  const { scenario, catalogue, module, realTime } = await programsFor(plugins, job, context);
+  if (job.coverage === 'all') meter!.noteLoading(module);
+  return performMeasuring(job, { scenario, catalogue, realTime }, context.heartbeat);
+}
+
+async function perform(plugins: Plugins, job: Job, context: JobContext): Promise<JobResult> {
   if (job.live === undefined) await liveSlot.clear();
-  if (job.findsCode) {
-    firstCalls ??= new FirstCalls();
-    const { findsCode: _, ...rest } = job;
-    const result = await work(plugins, rest, context);
-    const newCode = firstCalls.take();
-    return newCode.length === 0 ? result : { ...result, newCode };
-  }
   if (++jobs === longSweepJobs) tuneCollector();
-  const shared = context.shared as Shared;
-  // Lines that are executed while the module is loaded count, too.
-  if (job.coverage) meter ??= new (await import('./coverage/meter.ts')).CoverageMeter();
-  const { executed } = shared;
+  const { executed, programs } = context.shared as Shared;
   // Checks and models remain in the instance that is created first, and must have no bugs.
   if (executed !== undefined) Reflect.deleteProperty(globalThis, activeMutant);
-  const key = shared.programs ?? shared;
-  if (loaded?.key !== key)
-    loaded = { key, fileLog: startFileLog(shared.module ?? '.'), resolved: resolvedOf(plugins, shared) };
-  const { catalogue, module, realTime } = await loaded.resolved;
+  const { scenario, catalogue, module, realTime, fileLog } = await programsFor(plugins, job, context);
   if (executed !== undefined) {
     Reflect.set(globalThis, activeMutant, (mutant: number) => {
       executed[mutant] = 1;
       return mutant === job.mutant;
     });
   }
-  const { scenario } = shared;
   if (job.live !== undefined) return liveSlot.perform(job.seed, job.live, catalogue, context.heartbeat);
   const isRepeated = job.coverage === 'all' && !methodOf({ scenario, catalogue }).isShare(job.seed);
+  const { profile } = job.measurement ?? {};
   const measured =
     isRepeated &&
     (await meter!.measure(scenario, module, (variant, record) =>
-      runGuarded(variant, job.seed, catalogue, { record }, context.heartbeat, realTime),
+      runGuarded(variant, job.seed, catalogue, { record, profile }, context.heartbeat, realTime),
     ));
-  const performed = await performJob(job, { scenario, catalogue, realTime }, context.heartbeat);
-  loaded.fileLog.add(job.study?.filesRead);
-  const filesRead = shared.programs === undefined ? undefined : loaded.fileLog.files;
-  const result = filesRead === undefined ? performed : { filesRead, ...performed };
-  return job.coverage ? { ...result, coverage: measured || meter!.lines(module) } : result;
+  const result = await performJob(job, { scenario, catalogue, realTime }, context.heartbeat);
+  fileLog.add(job.measurement?.filesRead);
+  const filesRead = programs === undefined ? undefined : fileLog.files;
+  const coverage = job.coverage && (measured || meter!.lines(module));
+  const newCode = job.findsCode ? firstCalls!.take() : [];
+  return {
+    ...(filesRead && { filesRead }),
+    ...result,
+    ...(coverage && { coverage }),
+    ...(newCode.length > 0 && { newCode }),
+  };
+}
+
+/** Loads the programs of a job, unless this worker has them already. */
+async function programsFor(plugins: Plugins, { coverage }: Pick<Job, 'coverage'>, context: JobContext) {
+  const shared = context.shared as Shared;
+  // Lines that are executed while the module is loaded count, too.
+  if (coverage) meter ??= new (await import('./coverage/meter.ts')).CoverageMeter();
+  const key = shared.programs ?? shared;
+  if (loaded?.key !== key)
+    loaded = { key, fileLog: startFileLog(shared.module ?? '.'), resolved: resolvedOf(plugins, shared) };
+  const { fileLog, resolved } = loaded;
+  return { ...(await resolved), scenario: shared.scenario, fileLog };
 }
 
 const resolvedOf = async (

@@ -1,7 +1,6 @@
 /** Answers the jobs whose results are known already, without running them again. */
 import type { Loaded } from '../load/load.ts';
-import type { Job, JobResult } from './job-data.ts';
-import type { JobRunner } from './worker-pool.ts';
+import type { Job, JobResult, JobRunner } from './job-data.ts';
 
 export interface KnownResults {
   resultOf(loaded: Loaded, job: Job): JobResult | undefined;

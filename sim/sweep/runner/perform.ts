@@ -14,22 +14,25 @@ import {
 import type { Heartbeat } from '../../engine/kernel/heartbeat.ts';
 import { causeOf, focusedOn } from '../../engine/run/judging/causes.ts';
 import { planOf } from '../../engine/run/plan.ts';
+import { missingParts } from '../../engine/run/profile/profile.ts';
 import { runsProcesses } from '../../engine/scenario/machines/spec.ts';
+import { measureSystem } from '../../engine/search/profile/measure.ts';
+import { partsFor } from '../../engine/search/profile/needs.ts';
 import { sizeOf } from '../../engine/search/shrink/shrunk.ts';
-import { collectingReads } from '../../platform/files-read.ts';
+import { collectingReads, inheritReads } from '../../platform/files-read.ts';
 import { collectingReplies } from '../../programs/databases/replies.ts';
 import type { RealTime } from '../../programs/process/real-time.ts';
 import { LoopError } from '../../sandbox/guards/endless-loop.ts';
-import { runGuarded } from '../../sandbox/harness/guarded.ts';
+import { runGuarded, withGuards } from '../../sandbox/harness/guarded.ts';
 import type { Loaded } from '../load/load.ts';
 import { abortedOutcome } from './aborted.ts';
 import { runTwice } from './difference.ts';
 import { postGain } from './gains.ts';
-import type { Job, JobResult } from './job-data.ts';
+import type { Job, JobResult, JobRunner, Measurement, MeasuringJob } from './job-data.ts';
 import { SharedShrinkProgress } from './job-data.ts';
 import { sweepPluginsOf } from './plugin.ts';
+import { Profiler } from './profiler.ts';
 import { RunMemory } from './run-memory.ts';
-import type { JobRunner } from './worker-pool.ts';
 
 /** What the runs of a job have in common. */
 interface Program extends Pick<Loaded, 'hooks'> {
@@ -45,6 +48,29 @@ export async function performJob(job: Job, program: Program, heartbeat?: Heartbe
   return runs.withFiles(await resultOf(job, program, runs, heartbeat));
 }
 
+export async function performMeasuring(
+  { measures, measurement }: MeasuringJob,
+  program: Program,
+  heartbeat?: Heartbeat,
+): Promise<Measurement> {
+  const { scenario, catalogue, hooks, realTime } = program;
+  const request = { parts: measures, known: measurement?.profile };
+  clearActivity(program, heartbeat);
+  const [profile, log] = await collectingReads(() => {
+    inheritReads(measurement?.filesRead);
+    return withGuards(
+      (pump, guards) => measureSystem(scenario, request, catalogue, pump, { ...hooks, ...guards }),
+      heartbeat,
+      realTime,
+    );
+  });
+  return { profile, filesRead: log.files };
+}
+
+function clearActivity({ scenario }: Program, heartbeat: Heartbeat | undefined): void {
+  if (heartbeat !== undefined && runsProcesses(scenario.machines)) heartbeat.activity = '';
+}
+
 async function resultOf(
   job: Job,
   program: Program,
@@ -53,8 +79,7 @@ async function resultOf(
 ): Promise<JobResult> {
   const { scenario, catalogue, realTime } = program;
   const { seed, settings, twice } = job;
-  if (heartbeat !== undefined && runsProcesses(scenario.machines)) heartbeat.activity = '';
-  if (job.studies) return runs.study();
+  clearActivity(program, heartbeat);
   if (job.recordsReplies) {
     const { outcome, replies = {} } = await runs.recorded();
     return { outcome: withoutRecord(outcome), replies };
@@ -149,6 +174,7 @@ class JobRuns {
   readonly #program: Program;
   readonly #heartbeat: Heartbeat | undefined;
   readonly #memory: RunMemory;
+  #measurement: Measurement | undefined;
 
   constructor(job: Job, program: Program, heartbeat: Heartbeat | undefined) {
     this.#job = job;
@@ -157,18 +183,7 @@ class JobRuns {
     // A mutant is another program in the same catalogue.
     this.#memory = (job.mutant === undefined && memories.get(program.catalogue)) || new RunMemory();
     if (job.mutant === undefined) memories.set(program.catalogue, this.#memory);
-    const { calibrationCache } = this.#memory.caches;
-    if (job.study !== undefined && !calibrationCache.has(program.scenario))
-      calibrationCache.adopt(program.scenario, job.study.calibration, job.study.filesRead);
-  }
-
-  /** Begins the job's seed, which measures the system first, and stops it at once. */
-  async study(): Promise<JobResult> {
-    const { scenario } = this.#program;
-    const outcome = await this.simulate(scenario, this.#job.seed, () => ({ untilUs: 0 }));
-    const cache = this.#memory.caches.calibrationCache;
-    const [calibration, filesRead] = [cache.get(scenario), cache.filesRead.get(scenario)];
-    return { outcome, ...(calibration && { calibration }), ...(filesRead && { filesRead }) };
+    this.#measurement = job.measurement;
   }
 
   /** Adds what the failed runs of a result have read. */
@@ -224,12 +239,26 @@ class JobRuns {
 
   async simulate(scenario: Scenario, seed: string, options: () => RunOptions): Promise<Outcome> {
     const { catalogue, hooks, realTime } = this.#program;
-    const all = () => ({ ...this.#memory.caches, remember: this.#remember, ...hooks, ...options() });
-    const [outcome, log] = await collectingReads(() =>
-      runGuarded(scenario, seed, catalogue, all, this.#heartbeat, realTime),
-    );
+    const { profile, filesRead } = (await this.#measurementFor(scenario, seed)) ?? {};
+    const { methodCache } = this.#memory;
+    const all = () => ({ profile, methodCache, remember: this.#remember, ...hooks, ...options() });
+    const [outcome, log] = await collectingReads(() => {
+      inheritReads(filesRead);
+      return runGuarded(scenario, seed, catalogue, all, this.#heartbeat, realTime);
+    });
     if (outcome.verdict === 'failed') this.#memory.keepFiles(outcome, log.files);
     return outcome;
+  }
+
+  /** What a run needs to know. Most jobs bring that along, and the others measure it once for all of their runs. */
+  async #measurementFor(scenario: Scenario, seed: string): Promise<Measurement | undefined> {
+    const program = this.#program;
+    if (scenario !== program.scenario) return undefined;
+    const measures = partsFor(scenario, seed, program.catalogue, this.#job.settings);
+    const measurement = this.#measurement;
+    if (missingParts(measurement?.profile, measures).length > 0)
+      this.#measurement = await performMeasuring({ measures, measurement }, program, this.#heartbeat);
+    return measures.length === 0 ? undefined : this.#measurement;
   }
 }
 
@@ -237,16 +266,27 @@ class JobRuns {
  * Runs jobs one after the other in the calling thread: protocols that are given as values cannot be sent to a worker.
  * A job that hangs has the outcome of an aborted run, and one that throws an error fails its batch.
  */
-export const callingThread: JobRunner = {
+export const callingThread: JobRunner = new Profiler({
   async run(loaded, { jobs, onResult, signal }) {
     for (const [index, job] of jobs.entries()) {
       if (signal?.aborted) return 'aborted';
-      const result = await performJob(job, loaded).catch((error) => {
-        if (!(error instanceof LoopError)) throw error;
-        return { outcome: abortedOutcome(job.seed, { ...error, cause: 'hang', error }, loaded) };
-      });
-      onResult(index, result);
+      onResult(index, await performJob(job, loaded).catch((error) => hungResult(error, loaded)(job.seed)));
     }
     return 'finished';
   },
-};
+  async measure(loaded, job, { signal }) {
+    if (signal?.aborted) return { type: 'stopped' };
+    return performMeasuring(job, loaded).then(
+      (measurement) => ({ type: 'measured', measurement }),
+      (error) => ({ type: 'aborted', resultOf: hungResult(error, loaded) }),
+    );
+  },
+});
+
+/** The result that a job has after a hang, by its seed. Any other error is thrown again. */
+function hungResult(error: unknown, loaded: Loaded) {
+  if (!(error instanceof LoopError)) throw error;
+  return (seed: string): JobResult => ({
+    outcome: abortedOutcome(seed, { ...error, cause: 'hang', error }, loaded),
+  });
+}

@@ -2,8 +2,7 @@
  * What a thread remembers of the runs of one program, so that examining, shrinking and saving a failure need not repeat them.
  * Runs are deterministic, so it never changes a result.
  */
-import type { Outcome, RunOptions, Scenario } from '../../engine/index.ts';
-import type { Calibration } from '../../engine/run/settings/calibration.ts';
+import type { Outcome, Scenario } from '../../engine/index.ts';
 import {
   type FilesByRun,
   type FilesRead,
@@ -21,36 +20,23 @@ const keyOf = (scenario: Scenario, seed: string): string => JSON.stringify([seed
 /** Shrinking meets many failures after the one that it ends with. */
 const fileListsMax = 256;
 
-/** Holds what earlier runs have found out about each scenario. A run that uses this depends on the files that those have read. */
-class MeasurementCache<Value> extends WeakMap<Scenario, Value> {
-  readonly filesRead = new WeakMap<Scenario, FilesRead | undefined>();
+/** What a search method has worked out about each scenario. A run that uses this depends on the files that were read for it. */
+class MethodMemory extends WeakMap<Scenario, unknown> {
+  readonly #filesRead = new WeakMap<Scenario, FilesRead | undefined>();
 
-  override get(scenario: Scenario): Value | undefined {
-    inheritReads(this.filesRead.get(scenario));
+  override get(scenario: Scenario): unknown {
+    inheritReads(this.#filesRead.get(scenario));
     return super.get(scenario);
   }
 
-  override set(scenario: Scenario, value: Value): this {
-    return value !== undefined && super.get(scenario) === value
-      ? this
-      : this.adopt(scenario, value, readsOfRun());
-  }
-
-  /** Like `set`, for what has been measured elsewhere. */
-  adopt(scenario: Scenario, value: Value, files: FilesRead | undefined): this {
-    this.filesRead.set(scenario, files);
+  override set(scenario: Scenario, value: unknown): this {
+    if (super.get(scenario) !== value) this.#filesRead.set(scenario, readsOfRun());
     return super.set(scenario, value);
   }
 }
 
 export class RunMemory {
-  /** The seeds of a sweep, and the attempts of shrinking, share the plan of their search method and their fault-free runs. */
-  readonly caches = {
-    methodCache: new MeasurementCache<unknown>(),
-    calibrationCache: new MeasurementCache<Calibration>(),
-    readinessCache: new MeasurementCache<number | undefined>(),
-    endingsCache: new MeasurementCache<Scenario>(),
-  } satisfies RunOptions;
+  readonly methodCache = new MethodMemory();
   readonly #failures = new Map<string, JobResult>();
   readonly #filesByRun = new Map<string, FilesRead>();
 

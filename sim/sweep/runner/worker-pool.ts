@@ -1,29 +1,20 @@
 /** Keeps workers between scenarios, with all code loaded and optimized. */
 
-import { callsFunctions } from '../../engine/scenario/cluster.ts';
+import { systemKindOf } from '../../engine/scenario/kind.ts';
 import { runsProcesses } from '../../engine/scenario/machines/spec.ts';
 import { entryFolder, runsFromSource } from '../../platform/installation.ts';
-import { type Batch, WorkerError, Workers } from '../../sandbox/threads/workers.ts';
+import { type AbortedJob, WorkerError, Workers } from '../../sandbox/threads/workers.ts';
 import type { Loaded } from '../load/load.ts';
 import { abortedOutcome } from './aborted.ts';
-import type { Job, JobResult, Shared } from './job-data.ts';
+import type { JobBatch, JobResult, JobRunner, Measurement, MeasuringJob, Shared } from './job-data.ts';
 import { memoryMbOf } from './memory-limit.ts';
-import { SharedStudy } from './shared-study.ts';
+import { type MeasuringEnd, Profiler } from './profiler.ts';
 
 /** Workers that run simulations. */
 export const startWorkers = (memoryMb = memoryMbOf.protocols): Workers =>
   new Workers(new URL(runsFromSource ? './job.ts' : './job.js', entryFolder), { memoryMb });
 
-/** Jobs of one scenario. A job that ends without a result has the outcome of an aborted run. */
-export interface JobBatch extends Omit<Batch<Job, JobResult>, 'shared' | 'onAborted'> {
-  /** Whether a job that throws an error fails the batch instead. */
-  readonly throwsErrors?: boolean;
-}
-
-/** Runs the jobs of a sweep, here or elsewhere. */
-export interface JobRunner {
-  run(loaded: Loaded, batch: JobBatch): Promise<'finished' | 'aborted'>;
-}
+export type { JobBatch, JobRunner };
 
 /**
  * A reusable pool of workers that runs one scenario at a time. Each user module gets its own workers, because module-level
@@ -48,13 +39,54 @@ export class WorkerPool implements JobRunner {
   /** Each loading of a scenario has a catalogue of its own, and may have found other files than the one before. */
   #catalogue: Loaded['catalogue'] | undefined;
   #loadings = 0;
-  readonly #study = new SharedStudy((loaded, batch) => this.#perform(loaded, batch));
+  readonly #profiler = new Profiler({
+    run: (loaded, batch) => this.#perform(loaded, batch),
+    measure: (loaded, job, batch) => this.#measure(loaded, job, batch),
+  });
 
-  async run(loaded: Loaded, batch: JobBatch): Promise<'finished' | 'aborted'> {
-    return this.#perform(loaded, { ...batch, jobs: await this.#study.jobsOf(loaded, batch) });
+  run(loaded: Loaded, batch: JobBatch): Promise<'finished' | 'aborted'> {
+    return this.#profiler.run(loaded, batch);
   }
 
   async #perform(loaded: Loaded, batch: JobBatch): Promise<'finished' | 'aborted'> {
+    const workers = await this.#workersFor(loaded);
+    return workers.run({
+      ...batch,
+      shared: this.#shared,
+      onResult(index, result: JobResult) {
+        loaded.filesRead?.addResult(result);
+        batch.onResult(index, result);
+      },
+      onAborted: (index, abort) => abortedResult(abort, loaded, batch)(batch.jobs[index]!.seed),
+    });
+  }
+
+  /** One worker measures, while the others that the batch needs start up and load the programs. */
+  async #measure(loaded: Loaded, job: MeasuringJob, batch: JobBatch): Promise<MeasuringEnd> {
+    const { watchdogMs, onActivity, signal } = batch;
+    const count = Math.min(batch.workers, batch.jobs.length);
+    let end: MeasuringEnd = { type: 'stopped' };
+    const workers = await this.#workersFor(loaded);
+    const how = await workers.run<MeasuringJob, Measurement | undefined>({
+      jobs: [job, ...Array.from({ length: count - 1 }, () => ({ ...job, measures: [] }))],
+      workers: count,
+      shared: this.#shared,
+      watchdogMs,
+      onActivity,
+      signal,
+      onResult(index, measurement) {
+        if (index === 0 && measurement !== undefined) end = { type: 'measured', measurement };
+      },
+      onAborted(index, abort) {
+        if (index === 0) end = { type: 'aborted', resultOf: abortedResult(abort, loaded, batch) };
+        return undefined;
+      },
+    });
+    return how === 'aborted' ? { type: 'stopped' } : end;
+  }
+
+  /** Workers that suit a scenario. It also updates `#shared`. */
+  async #workersFor(loaded: Loaded): Promise<Workers> {
     const { scenario, module, services } = loaded;
     const memoryMb = memoryMbOf[runsProcesses(scenario.machines) ? 'programs' : 'protocols'];
     if (this.#workers !== undefined && (this.#module !== module || this.#memoryMb !== memoryMb))
@@ -74,18 +106,7 @@ export class WorkerPool implements JobRunner {
         ...(module !== undefined && { module }),
       };
     }
-    return this.#workers.run({
-      ...batch,
-      shared: this.#shared,
-      onResult(index, result: JobResult) {
-        loaded.filesRead?.addResult(result);
-        batch.onResult(index, result);
-      },
-      onAborted(index, abort) {
-        if (batch.throwsErrors && abort.cause === 'error') throw new WorkerError('work', abort.error);
-        return { outcome: abortedOutcome(batch.jobs[index]!.seed, abort, loaded) };
-      },
-    });
+    return this.#workers;
   }
 
   #programsOf({ scenario, catalogue, services }: Loaded): Pick<Shared, 'programs'> {
@@ -99,7 +120,7 @@ export class WorkerPool implements JobRunner {
         this.#loadings,
         machines,
         invariants,
-        callsFunctions(scenario),
+        systemKindOf(scenario).callsFunctions,
         run,
         env,
         services,
@@ -118,6 +139,12 @@ export class WorkerPool implements JobRunner {
   [Symbol.asyncDispose](): Promise<void> {
     return this.close();
   }
+}
+
+/** The result that a job has after an abort, by its seed. @throws WorkerError if the batch asks for that */
+function abortedResult(abort: AbortedJob, loaded: Loaded, { throwsErrors }: JobBatch) {
+  if (throwsErrors && abort.cause === 'error') throw new WorkerError('work', abort.error);
+  return (seed: string): JobResult => ({ outcome: abortedOutcome(seed, abort, loaded) });
 }
 
 /** For `await using`: the given pool, which stays open, or else a temporary one. */

@@ -43,8 +43,14 @@ export class Runner {
     [this.test, this.#location, this.#loaded] = [test, location, loaded];
   }
 
-  /** @param attempt is called again if the run has to wait for a module */
-  run(seed: string, attempt: (pump: Pump, hooks: RunOptions) => Promise<Outcome>): Promise<Outcome> {
+  /**
+   * Resolves with the result of the attempt, or with the outcome of an aborted run if it hangs.
+   * @param attempt is called again if the run has to wait for a module
+   */
+  run<Result>(
+    seed: string,
+    attempt: (pump: Pump, hooks: RunOptions) => Promise<Result>,
+  ): Promise<Result | Outcome> {
     const run = async () => {
       this.test.signal?.throwIfAborted();
       [this.isRunning, this.#restarts] = [true, 0];

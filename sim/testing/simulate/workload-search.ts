@@ -1,4 +1,5 @@
 /** Searches a test whose body only starts the machines. A contract's workload then calls them, and the search is that of any scenario. */
+
 import { reasonText } from '../../../reports/index.ts';
 import {
   buildFinding,
@@ -13,6 +14,9 @@ import {
 } from '../../engine/index.ts';
 import type { TestSetUp } from '../../engine/run/drivers/set-up.ts';
 import { focusedOn } from '../../engine/run/judging/causes.ts';
+import { missingParts, type Profile } from '../../engine/run/profile/profile.ts';
+import { measureSystem } from '../../engine/search/profile/measure.ts';
+import { partsFor } from '../../engine/search/profile/needs.ts';
 import { asShrunk } from '../../engine/search/shrink/shrunk.ts';
 import { simulate } from '../../engine/search/simulate.ts';
 import { hasOnlyWarnings, lacksEvidence } from '../../engine/search/sweep.ts';
@@ -52,7 +56,8 @@ export class WorkloadSearch implements Search<Scenario> {
   readonly #loaded: Loaded;
   readonly #runner: Runner;
   readonly #body: (sim: Sim) => unknown;
-  readonly #caches: RunOptions = { calibrationCache: new WeakMap(), endingsCache: new WeakMap() };
+  /** That of the test's own scenario. A plan needs none. */
+  #profile: Profile | undefined;
 
   constructor(loaded: Loaded, runner: Runner, body: (sim: Sim) => unknown) {
     [this.#loaded, this.#runner, this.#body] = [loaded, runner, body];
@@ -125,10 +130,8 @@ export class WorkloadSearch implements Search<Scenario> {
   async #run(testCase: TestCase<Scenario>, controls: RunOptions, shrunk?: Shrunk): Promise<WorkloadRun> {
     const { seed, drawn, plan: scenario = this.#loaded.scenario } = testCase;
     const parts: Parts = { draws: new Draws(drawn) };
-    const options = { ...this.#caches, ...controls, setUp: this.#setUpFor(drawn, parts) };
-    const outcome = await this.#runner.run(seed, (pump, hooks) =>
-      simulate(scenario, seed, this.#loaded.catalogue, pump, { ...hooks, ...options }),
-    );
+    const options = { ...controls, setUp: this.#setUpFor(drawn, parts) };
+    const outcome = await this.#simulate(scenario, seed, options);
     const { draws, body } = parts;
     // A run that has passed must not keep its world alive.
     parts.body = undefined;
@@ -145,6 +148,24 @@ export class WorkloadSearch implements Search<Scenario> {
       thrown: body?.thrown,
       explain: this.#explain.bind(this, testCase.plan, outcome, shrunk),
     };
+  }
+
+  /** Measures what the seed needs and the profile still lacks, and then runs the seed. */
+  async #simulate(scenario: Scenario, seed: string, options: RunOptions): Promise<Outcome> {
+    const { catalogue } = this.#loaded;
+    const isTested = scenario === this.#loaded.scenario;
+    const request = { parts: partsFor(scenario, seed, catalogue, options), known: this.#profile };
+    if (isTested && missingParts(request.known, request.parts).length > 0) {
+      const measured = await this.#runner.run(seed, (pump, hooks) =>
+        measureSystem(scenario, request, catalogue, pump, { ...hooks, ...options }),
+      );
+      if ('verdict' in measured) return measured;
+      this.#profile = measured;
+    }
+    const profile = isTested ? this.#profile : undefined;
+    return this.#runner.run(seed, (pump, hooks) =>
+      simulate(scenario, seed, catalogue, pump, { ...hooks, ...options, profile }),
+    );
   }
 
   /** @param parts is filled in by each world. The seed's own comes last, after those that measure the system */

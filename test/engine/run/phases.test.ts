@@ -1,8 +1,10 @@
 /** What becomes of the recovery phase if the safety phase ends early. */
+
 import { expect, test } from 'vitest';
 import { Phases } from '../../../sim/engine/run/phases/phases.ts';
-import type { Scenario } from '../../../sim/engine/scenario/index.ts';
+import { systemKindOf } from '../../../sim/engine/scenario/kind.ts';
 import { shortForm } from '../../../sim/engine/scenario/machines/spec.ts';
+import type { DrawnScenario } from '../../../sim/engine/scenario/scenario.ts';
 import type { World } from '../../../sim/engine/world/world.ts';
 
 const secondUs = 1_000_000;
@@ -19,7 +21,12 @@ test.each<[string, number, number, object, object?]>([
     const scheduledUs: number[] = [];
     const world = { at: (atUs: number) => void scheduledUs.push(atUs) } as unknown as World;
     const scenario = { machines, workload: { options }, durationUs: 80 * secondUs, recoveryUs: 5 * secondUs };
-    const phases = new Phases(world, undefined, scenario as unknown as Scenario);
+    const phases = new Phases(
+      world,
+      undefined,
+      scenario as unknown as DrawnScenario,
+      systemKindOf({ machines } as DrawnScenario),
+    );
     phases.schedule();
     phases.endSafetyAt(endS * secondUs);
 

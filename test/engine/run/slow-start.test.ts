@@ -1,4 +1,5 @@
 /** Random faults wait for a system that is slow to start. */
+
 import { describe, expect, test } from 'vitest';
 import { type Host, Refused } from '../../../protocols/host.ts';
 import type { Protocol } from '../../../protocols/protocol.ts';
@@ -8,6 +9,7 @@ import { firstDifference, planOf } from '../../../sim/engine/run/plan.ts';
 import { firstGrantUs, startIn } from '../../../sim/engine/scenario/slow-start.ts';
 import { strategies } from '../../../sim/engine/search/strategies/index.ts';
 import { makePump } from '../../../sim/sandbox/guards/pump.ts';
+import { Profiles } from '../../profiles.ts';
 import { runBuiltIn } from '../../scenarios/built-in.ts';
 import { subject } from '../search/production/runs.ts';
 import { runOf } from './fixture.ts';
@@ -101,16 +103,15 @@ test('a short run also waits for an election, which takes a fraction of a second
 
 test('a short run counts its events from the first write, apart from those for the start', async () => {
   const { scenario, catalogue } = open;
-  const calibrationCache = new WeakMap();
-  const outcome = await simulate(scenario, '1', catalogue, await makePump(), {
+  const profiles = new Profiles();
+  const outcome = await profiles.simulate(scenario, '1', catalogue, await makePump(), {
     record: 'full',
-    calibrationCache,
   });
   const { trace, phases, settings } = outcome.record!;
   const eventAt = (us: number) => trace.find(({ atUs }) => atUs >= us)!.event;
   expect(eventAt(phases.durationUs) - eventAt(firstGrantUs(putsOf(outcome)))).toBeGreaterThanOrEqual(
     settings.find(({ path }) => path === 'duration')!.changes.shortRunEvents! -
-      calibrationCache.get(scenario).startEvents,
+      profiles.of(scenario)!.calibration!.startEvents,
   );
 });
 

@@ -2,7 +2,7 @@
 import { expect, test } from 'vitest';
 import { catalogue } from '../../../scenarios/catalogue.ts';
 import { readScenario, writeScenario } from '../../../sim/engine/index.ts';
-import { isCluster } from '../../../sim/engine/scenario/cluster.ts';
+import { systemKindOf } from '../../../sim/engine/scenario/kind.ts';
 import { runsProcesses, shortForm } from '../../../sim/engine/scenario/machines/spec.ts';
 import { systemOf } from '../../../sim/engine/scenario/machines/system.ts';
 import type { ScenarioValue } from '../../../sim/main.ts';
@@ -33,7 +33,7 @@ test('entries of all kinds are read with their kind, and survive being written',
     'balancer',
     'mock',
   ]);
-  expect([isCluster(scenario), runsProcesses(scenario.machines)]).toEqual([false, true]);
+  expect([systemKindOf(scenario).isCluster, runsProcesses(scenario.machines)]).toEqual([false, true]);
   const written = writeScenario(scenario, loaded.catalogue);
   expect(readScenario(written, { file: '', catalogue: loaded.catalogue })).toEqual({ ok: true, scenario });
 });
@@ -46,7 +46,7 @@ test('the description of a system names each copy of a program', async () => {
 
 test('a program for Maelstrom is a cluster, but runs processes', () => {
   const machines = shortForm('./node.js#maelstrom');
-  expect([isCluster({ machines }), runsProcesses(machines)]).toEqual([true, true]);
+  expect([systemKindOf({ machines }).isCluster, runsProcesses(machines)]).toEqual([true, true]);
 });
 
 test('a protocol that is the only entry gets the defaults and the search of the short form', async () => {

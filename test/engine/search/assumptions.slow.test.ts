@@ -4,9 +4,10 @@ import { fileURLToPath } from 'node:url';
 import { describe, expect, test } from 'vitest';
 import type { Assumptions } from '../../../protocols/protocol.ts';
 import type { Run } from '../../../sim/engine/run/build.ts';
-import { runScenario } from '../../../sim/engine/run/run.ts';
+import { runOnce } from '../../../sim/engine/run/run.ts';
 import { plainSeed, type Seed, type Strategy } from '../../../sim/engine/run/strategy.ts';
 import { writeTimedFault } from '../../../sim/engine/scenario/faults/timed-fault.ts';
+import { measureSystem } from '../../../sim/engine/search/profile/measure.ts';
 import { parseSeed } from '../../../sim/engine/search/seed.ts';
 import { strategies } from '../../../sim/engine/search/strategies/index.ts';
 import type { Fault } from '../../../sim/engine/world/spec.ts';
@@ -71,14 +72,14 @@ async function breaking(
 ): Promise<string[]> {
   const [value, holds] = laws[name];
   const { scenario, catalogue } = await load({ protocol: 'raft', assumes: { [name]: value }, ...more });
-  const calibrationCache = new WeakMap();
+  const profile = await measureSystem(scenario, { parts: ['calibration', 'census'] }, catalogue, pump);
   const broken = new Set<string>();
   for (const seed of seeds) {
     const watch = (run: Run) => {
       const look = () => void (holds(run) || broken.add(seed.text));
       run.world.observers.subscribe({ event: (event) => event === 'fault' && look(), operation: look });
     };
-    await runScenario(scenario, seed, catalogue, pump, { calibrationCache, watch });
+    await runOnce(scenario, seed, catalogue, pump, { profile, watch });
   }
   return [...broken];
 }

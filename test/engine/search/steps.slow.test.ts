@@ -1,4 +1,5 @@
 /** The runs in which the search decides when clients act. */
+
 import { describe, expect, test } from 'vitest';
 import { raft as builtIn } from '../../../protocols/raft/index.ts';
 import { catalogue } from '../../../scenarios/catalogue.ts';
@@ -10,6 +11,7 @@ import { isBranch } from '../../../sim/engine/search/seed.ts';
 import { listStrategies, seedsBetween } from '../../../sim/engine/search/seeds.ts';
 import { loadScenario, type Protocol, sweep, type Workload } from '../../../sim/main.ts';
 import { runGuarded } from '../../../sim/sandbox/harness/guarded.ts';
+import { Profiles } from '../../profiles.ts';
 import { repetitions } from '../../release.ts';
 import { subject } from './production/runs.ts';
 
@@ -174,18 +176,19 @@ describe('branches', () => {
     'of %s are repeated by their plans',
     async (name) => {
       const { scenario, catalogue } = await loaded(`${deep}/${name}.yaml`);
-      const options = { record: 'full', observe: 'near-misses', calibrationCache: new WeakMap() } as const;
+      const profiles = new Profiles();
+      const options = { record: 'full', observe: 'near-misses' } as const;
       const branches = new Branches();
       for (const seed of ['1+steps', '2+steps', '3+majorities', '4'])
-        branches.add(await runGuarded(scenario, seed, catalogue, { ...options, record: 'lean' }));
+        branches.add(await profiles.runGuarded(scenario, seed, catalogue, { ...options, record: 'lean' }));
       // These make the near misses so far rare.
       for (let seed = 5; seed < 100; seed += 1) branches.add({ seed: `${seed}`, verdict: 'passed' });
       const seeds = branches.take(6);
       expect(seeds).toHaveLength(6);
       for (const seed of seeds.slice(0, repetitions(6))) {
-        const run = await runGuarded(scenario, seed, catalogue, options);
+        const run = await profiles.runGuarded(scenario, seed, catalogue, options);
         expect(
-          firstDifference(run, await runGuarded(planOf(scenario, run), seed, catalogue, options)),
+          firstDifference(run, await profiles.runGuarded(planOf(scenario, run), seed, catalogue, options)),
         ).toBeUndefined();
       }
     },

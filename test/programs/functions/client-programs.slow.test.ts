@@ -1,4 +1,5 @@
 /** Clients that take calls as lines of JSON, and the step that sets a cluster up. */
+
 import { fileURLToPath } from 'node:url';
 import { describe, expect, test } from 'vitest';
 import { firstDifference, planOf } from '../../../sim/engine/run/plan.ts';
@@ -6,6 +7,7 @@ import type { ScenarioValue } from '../../../sim/main.ts';
 import { runGuarded } from '../../../sim/sandbox/harness/guarded.ts';
 import { firstViolation } from '../../first-violation.ts';
 import { loadInput } from '../../load.ts';
+import { Profiles } from '../../profiles.ts';
 import { onceUnlessRelease } from '../../release.ts';
 import { check } from '../../results.ts';
 
@@ -114,14 +116,15 @@ describe('the set-up of a cluster', () => {
   ])('by %s ends before clients and faults begin, and a plan repeats it', async (_, workload) => {
     const given = { machines, workload, nemesis: { faults: ['partition', 'pause'] } };
     const { scenario, catalogue } = (await loadInput(given as ScenarioValue, {})).loaded;
-    const options = { record: 'full', calibrationCache: new WeakMap() } as const;
+    const profiles = new Profiles();
+    const options = { record: 'full' } as const;
     for (const seed of ['3', '5+steps']) {
-      const outcome = await runGuarded(scenario, seed, catalogue, options);
+      const outcome = await profiles.runGuarded(scenario, seed, catalogue, options);
       const { history, faults } = outcome.record!;
       expect([outcome.verdict, outcome.reasons]).toEqual(['passed', []]);
       expect(outcome.study?.startUs).toBeGreaterThan(3_000_000);
       expect(Math.min(history[0]!.callUs!, faults[0]!.atUs!)).toBeGreaterThan(3_000_000);
-      const planned = await runGuarded(planOf(scenario, outcome), seed, catalogue, options);
+      const planned = await profiles.runGuarded(planOf(scenario, outcome), seed, catalogue, options);
       expect(firstDifference(outcome, planned)).toBeUndefined();
     }
   });

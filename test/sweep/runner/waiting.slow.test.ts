@@ -1,14 +1,15 @@
 /** The runs that a sweep of executables spares itself. */
+
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, onTestFinished, test } from 'vitest';
-import type { Outcome } from '../../../sim/engine/index.ts';
+import { faultFreeSeed, type Outcome } from '../../../sim/engine/index.ts';
+import { unmeasuredProfile } from '../../../sim/engine/run/profile/profile.ts';
 import { writeFailure } from '../../../sim/sweep/findings/failure-file.ts';
 import type { Loaded } from '../../../sim/sweep/load/load.ts';
 import type { Job } from '../../../sim/sweep/runner/job-data.ts';
 import { runFully } from '../../../sim/sweep/runner/one-run.ts';
 import { savedSeedsOf } from '../../../sim/sweep/runner/saved-seeds.ts';
-import { SharedStudy } from '../../../sim/sweep/runner/shared-study.ts';
 import { type SweepOptions, sweep } from '../../../sim/sweep/runner/sweep.ts';
 import { type JobRunner, WorkerPool } from '../../../sim/sweep/runner/worker-pool.ts';
 import { loadScenario } from '../../load.ts';
@@ -99,43 +100,22 @@ describe.skipIf(!canRunExecutables)(`a sweep of executables (${withoutExecutable
     });
   });
 
-  test("counts the files of the study among those of another worker's results", async () => {
+  test("counts the files of a measurement among those of another worker's results", async () => {
     const [loaded, pool] = [await load('exec sleep 1000', 'nemesis: {}'), temporaryPool()];
-    const contents = { 'only-studied': 'hash' };
-    const study = new SharedStudy((_, batch) =>
-      pool.run(loaded, {
-        ...batch,
-        onResult: (index, result) =>
-          batch.onResult(index, { ...result, filesRead: { contents, listings: {}, lookups: {} } }),
-      }),
-    );
-    const jobs = await study.jobsOf(loaded, {
-      jobs: [{ seed: '1' }, { seed: '2' }],
-      workers: 2,
-      onResult() {},
-    });
+    const contents = { 'only-measured': 'hash' };
+    const profile = unmeasuredProfile(loaded.scenario, loaded.catalogue);
+    const measurement = { profile, filesRead: { contents, listings: {}, lookups: {} } };
     const read: unknown[] = [];
     await pool.run(loaded, {
-      jobs: jobs.slice(1),
+      jobs: [{ seed: faultFreeSeed, measurement }],
       workers: 1,
       onResult: (_, { filesRead }) => void read.push(filesRead),
     });
     expect(read).toMatchObject([{ contents }]);
   });
 
-  test('is studied once for all workers, with the same runs as for one', async () => {
-    const [loaded, pool] = [await load('exec sleep 1000', 'nemesis: {}'), temporaryPool()];
-    const performed: Job[] = [];
-    const study = new SharedStudy((_, batch) => {
-      performed.push(...batch.jobs);
-      return pool.run(loaded, batch);
-    });
-    const batch = { jobs: [{ seed: '1' }, { seed: '2' }], workers: 2, onResult() {} };
-    await study.jobsOf(loaded, batch);
-    expect(await study.jobsOf(loaded, batch)).toMatchObject(
-      Array(2).fill({ study: { calibration: expect.anything() } }),
-    );
-    expect(performed).toHaveLength(1);
+  test('has the same runs with two workers as with one', async () => {
+    const loaded = await load('exec sleep 1000', 'nemesis: {}');
     const fingerprintsWith = async (jobs: number) =>
       (await sweep(loaded, { seeds: ['1', '2', '3'], jobs })).outcomes.map(({ fingerprint }) => fingerprint);
     expect(await fingerprintsWith(2)).toEqual(await fingerprintsWith(1));

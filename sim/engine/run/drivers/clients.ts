@@ -10,9 +10,8 @@ import type {
   SetUpFailure,
   WorkloadContext,
 } from '../../scenario/catalogue/workload.ts';
-import { isCluster } from '../../scenario/cluster.ts';
 import { clientIds, hostsOf, replicasAmong } from '../../scenario/hosts.ts';
-import { holdsObjects } from '../../scenario/machines/objects.ts';
+import { isWholePlan } from '../../scenario/scenario.ts';
 import { isNeededBy } from '../../scenario/standby-checks.ts';
 import { isUntimed } from '../../world/faults/script.ts';
 import { type Incarnation, neverSettles } from '../../world/machines/incarnation.ts';
@@ -132,10 +131,10 @@ export class Clients {
   }
 
   async #setUp(): Promise<SetUpFailure | undefined> {
-    const { workload, world, scenario, phases } = this.run;
+    const { workload, world, scenario, kind, phases } = this.run;
     // Extend the safety phase by the time that the set-up takes. Not if faults have fixed times, which would not move with it, and not when
     // replaying the plan of a run, whose duration already includes the set-up.
-    if (this.hasSetUp && isCluster(scenario) && scenario.faults.every(isUntimed) && !scenario.planned)
+    if (this.hasSetUp && kind.isCluster && scenario.faults.every(isUntimed) && !isWholePlan(scenario))
       this.#delayDuringSetUp();
     for (const client of this.hasSetUp ? clientIds(this.context.clients) : []) {
       const failure = await this.on(client, (host) => workload.setUp?.(this.context, host));
@@ -165,7 +164,7 @@ export class Clients {
     const { clients, keys } = scenario.workload;
     const connect = workload.needs.of(system);
     if (connect === undefined) throw new TypeError(`${system.name} has no ${workload.needs.name} client`);
-    const servers = holdsObjects(scenario.machines)
+    const servers = this.run.kind.holdsObjects
       ? world.servers
       : hostsOf(system, scenario).servers.map(({ id }) => id);
     const shared = new Map<unknown, unknown>();
@@ -204,7 +203,7 @@ export class Clients {
         return faults.started.some(({ line }) => line.fault.kind === 'clock');
       },
       haveStopped: () => recorder.isClosed,
-      isCluster: isCluster(scenario),
+      isCluster: this.run.kind.isCluster,
       locks,
       isNeeded: (kind) => isNeededBy(scenario, kind, catalogue),
       keys: keyNames(keys),

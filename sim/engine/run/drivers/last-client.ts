@@ -2,7 +2,6 @@
 
 import type { HostId } from '../../../../protocols/host.ts';
 import type { ClientCommand } from '../../scenario/catalogue/session.ts';
-import { isClusterOfPrograms } from '../../scenario/cluster.ts';
 import { progressBoundUs } from '../../scenario/progress-bound.ts';
 import type { DriverContext, LastClient } from '../driver.ts';
 import { orphanedLocksOf } from '../judging/orphans.ts';
@@ -84,9 +83,9 @@ export class WorkloadLastClient implements LastClient {
 
   /** The position of each server, if a check compares them. Otherwise there is one round, in which the client chooses. */
   #serversToRead(): (number | undefined)[] {
-    const { scenario, catalogue, world } = this.#run;
+    const { scenario, kind, catalogue, world } = this.#run;
     const compares = scenario.checks.some(({ name }) => catalogue.checks.get(name)!.comparesServers);
-    if (!compares || !isClusterOfPrograms(scenario) || world.nowUs < this.#client.hinderedUntilUs)
+    if (!compares || !kind.isClusterOfPrograms || world.nowUs < this.#client.hinderedUntilUs)
       return [undefined];
     const rounds = scenario.workload.settings?.run === undefined ? 1 : clientFileRounds;
     return Array.from({ length: rounds }, () => [...world.servers.keys()]).flat();

@@ -2,7 +2,7 @@
 
 import type { Host } from '../../../../protocols/host.ts';
 import type { SetUpFailure } from '../../scenario/catalogue/workload.ts';
-import { isCluster } from '../../scenario/cluster.ts';
+import type { SystemKind } from '../../scenario/kind.ts';
 import type { Scenario } from '../../scenario/scenario.ts';
 import type { ProgramInspector } from '../../world/programs/inspector.ts';
 import type { Driver } from '../driver.ts';
@@ -23,8 +23,8 @@ export interface TrialInspection {
  * Whether the trial requires a write to succeed before the sweep begins. Scripts, regression tests and scenarios that expect a failure are
  * exempt, because failing writes may be exactly what they are about.
  */
-const needsWrite = (scenario: Scenario): boolean =>
-  (scenario.workload.model !== undefined || isCluster(scenario)) &&
+const needsWrite = (scenario: Scenario, kind: SystemKind): boolean =>
+  (scenario.workload.model !== undefined || kind.isCluster) &&
   scenario.workload.script === undefined &&
   scenario.regression === undefined &&
   scenario.expect.verdict === 'passed' &&
@@ -56,7 +56,7 @@ export const trialDriver = (scenario: Scenario, inspection?: TrialInspection): D
         world.nowUs >= durationUs + run.phases.delayUs && regression === undefined
           ? slowSetUp
           : await clients.on('c1', (host) => workload.tryOut?.(clients.context, host));
-      if (clients.setUpFailure === undefined && needsWrite(scenario))
+      if (clients.setUpFailure === undefined && needsWrite(scenario, run.kind))
         clients.setUpFailure = await tryToWrite(clients, scenario);
       if (
         inspection !== undefined &&

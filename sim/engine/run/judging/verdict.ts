@@ -4,8 +4,6 @@ import { answerOf, type Operation, type Violation } from '../../../check/index.t
 import { isWarning } from '../../../check/verdict.ts';
 import type { Stop } from '../../kernel/loop.ts';
 import { stallText } from '../../scenario/catalogue/stall.ts';
-import { isCluster } from '../../scenario/cluster.ts';
-import { soleProtocol } from '../../scenario/machines/spec.ts';
 import { progressCheck } from '../../scenario/progress-bound.ts';
 import { hasRandomFaults, isOnlyTried } from '../../scenario/scenario.ts';
 import type { RunReason } from '../../verdict/reason.ts';
@@ -114,19 +112,19 @@ const isRecording = ({ scenario: { nemesis, seeds, faults }, seed }: Run): boole
   );
 
 /** Why a run has tested nothing, if that is so. */
-function whyEmpty({ scenario, workload, seed, driver, recorder, script }: Run): RunReason | undefined {
+function whyEmpty({ scenario, kind, workload, seed, driver, recorder, script }: Run): RunReason | undefined {
   if (scenario.regression !== undefined) {
     // A regression test needs at least one answered operation. For an application, an error response will do, since it may well be the right
     // answer. Faults without an effect are accepted, because the fix may have removed what they hit.
     const history = driver.controlsRun ? [] : recorder.history();
     const isAnswered = (operation: Operation) =>
-      isCluster(scenario) ? operation.type === 'ok' : !['none', 'disconnected'].includes(answerOf(operation));
+      kind.isCluster ? operation.type === 'ok' : !['none', 'disconnected'].includes(answerOf(operation));
     return history.length === 0 || history.some(isAnswered) ? undefined : { type: 'no-operations' };
   }
   const mayFail =
     driver.controlsRun ||
     // With `atLeast.operations` at 0, a scenario may test that operations fail. A random workload on a protocol must still get some through.
-    (scenario.atLeast.operations === 0 && (driver.isScripted || !soleProtocol(scenario.machines))) ||
+    (scenario.atLeast.operations === 0 && (driver.isScripted || !kind.isProtocol)) ||
     // For a workload without operations, the sweep decides whether anything was tested.
     workload.operations?.length === 0 ||
     // A seed with changed draws is a variation of an earlier run. Only that first run needs successful operations.

@@ -10,7 +10,6 @@ import {
   type Operation,
 } from '../../../check/index.ts';
 import type { FinishedRun } from '../../scenario/catalogue/content.ts';
-import { isClusterOfPrograms } from '../../scenario/cluster.ts';
 import { firstGrantUs } from '../../scenario/slow-start.ts';
 import type { Machine } from '../../world/machines/machine.ts';
 import { finishedRun, type Run } from '../build.ts';
@@ -36,7 +35,7 @@ export function exercisedIn(run: Run): Exercised {
     kinds: countKinds(history, listedKinds, faultFreeSinceUs(run, finished), run.recorder.errorOutputs),
     ...(readsBack !== undefined && { readsBack }),
     ...(replicas.length > 0 && { replicas }),
-    ...(isClusterOfPrograms(run.scenario) && { contacts: contactsIn(run) }),
+    ...(run.kind.isClusterOfPrograms && { contacts: contactsIn(run) }),
     ...Object.assign({}, ...run.analyses.map((analysis) => analysis.exercisedIn(run))),
     ...(run.ending.probed > 0 && { probes: run.ending.probed }),
     ...(hasOnlyEarlyFaults(run, history) && { hasOnlyEarlyFaults: true }),

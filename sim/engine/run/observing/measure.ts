@@ -1,9 +1,7 @@
 /** Counts what has happened in a run. */
 
 import { overlap } from '../../../check/index.ts';
-import { isBuiltIn } from '../../scenario/catalogue/catalogue.ts';
 import { isClient } from '../../scenario/hosts.ts';
-import { runsProcesses } from '../../scenario/machines/spec.ts';
 import { fixedPaceOf, isOpen } from '../../scenario/open.ts';
 import { hasArgument, isGranted } from '../../scenario/slow-start.ts';
 import type { FaultKind, FaultVariant } from '../../world/spec.ts';
@@ -102,7 +100,7 @@ export function measure(run: Run, operation: string | undefined): Measurements {
     ),
     ...(Object.values(damage).some((total) => total > 0) && { damage }),
     ...(halts > 0 && { halts }),
-    ...(runsProcesses(run.scenario.machines) && {
+    ...(run.kind.runsProcesses && {
       processes: world.serverMachines.reduce((sum, { boots }) => sum + boots, 0),
     }),
     messages: { sent, delivered, lost: world.network.wire.vanished, duplicated },
@@ -193,10 +191,9 @@ function extentOfFaults({
  * Why the search could not decide when clients act. Fixed settings are not reported for built-in protocols, whose scenarios fix their pace
  * on purpose, or for the workload `mutex`, whose clients are directed in another way.
  */
-function whyUndirected({ given, catalogue, pacing, recorder }: Run): Pick<Outcome, 'undirected'> {
+function whyUndirected({ given, isBuiltIn, pacing, recorder }: Run): Pick<Outcome, 'undirected'> {
   if (pacing.hasNeverWaited) return { undirected: { fixed: [] } };
-  if (!isOpen(given) || recorder.ok === 0 || given.workload.type === 'mutex' || isBuiltIn(given, catalogue))
-    return {};
+  if (!isOpen(given) || recorder.ok === 0 || given.workload.type === 'mutex' || isBuiltIn) return {};
   const fixed = given.nemesis === undefined ? [] : fixedPaceOf(given);
   return fixed.length === 0 ? {} : { undirected: { fixed } };
 }

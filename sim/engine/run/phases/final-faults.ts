@@ -5,11 +5,10 @@
 
 import { withinOutage } from '../../scenario/assumptions.ts';
 import { restartsAll } from '../../scenario/catalogue/stall.ts';
-import { isClusterOfPrograms } from '../../scenario/cluster.ts';
 import { minoritiesOf, replicasAmong } from '../../scenario/hosts.ts';
 import { readsBack } from '../../scenario/notation/defaults.ts';
 import { finalDownUs, progressBoundUs } from '../../scenario/progress-bound.ts';
-import type { ProbeTiming, ReadBackKind, Scenario } from '../../scenario/scenario.ts';
+import type { ProbeTiming, ReadBackKind } from '../../scenario/scenario.ts';
 import type { ClusterStudy } from '../../scenario/study.ts';
 import type { Run } from '../build.ts';
 import type { LastClient } from '../driver.ts';
@@ -24,8 +23,8 @@ export const isFinalFault = (label = ''): boolean =>
   [restartLabel, failoverLabel, stepBackLabel].some((final) => label.startsWith(final));
 
 /** Servers are cut off until the reads are done, but no longer than this: the others may be unable to take over. */
-function cutOffUsOf(scenario: Scenario): number {
-  const { failoverUs = 0 } = scenario.study ?? (isClusterOfPrograms(scenario) ? unstudied : {});
+function cutOffUsOf({ scenario, kind }: Pick<Run, 'scenario' | 'kind'>): number {
+  const { failoverUs = 0 } = scenario.study ?? (kind.isClusterOfPrograms ? unstudied : {});
   return Math.max(3_000_000, withinOutage(3 * failoverUs, scenario));
 }
 /** The failover time that is assumed for programs if none has been measured. Real servers may take this long to elect a leader. */
@@ -33,7 +32,15 @@ const unstudied: ClusterStudy = { failoverUs: 10_000_000 };
 /** The time that servers get to rejoin before others are cut off. */
 const rejoinUs = 200_000;
 
-export function chooseReadBack({ scenario, workload, nemesis, world, faults, recovery }: Run): ReadBackKind {
+export function chooseReadBack({
+  scenario,
+  kind,
+  workload,
+  nemesis,
+  world,
+  faults,
+  recovery,
+}: Run): ReadBackKind {
   if (workload.readBack === undefined || !readsBack(scenario)) return 'none';
   const allowed = (kind: ReadBackKind) => (restartsAll(kind) && faults.without.has('kill') ? 'reads' : kind);
   if (scenario.readBack !== undefined) return allowed(scenario.readBack);
@@ -46,7 +53,7 @@ export function chooseReadBack({ scenario, workload, nemesis, world, faults, rec
     world.servers.length > 2 &&
     replicasAmong(world).length > 1 &&
     nemesis.permissions.allows('partition', 'halves') &&
-    nemesis.lastsUsMax >= cutOffUsOf(scenario);
+    nemesis.lastsUsMax >= cutOffUsOf({ scenario, kind });
   if (mayFailOver && world.choices.chance([3, 4], failoverLabel)) return 'failovers';
   const storage = nemesis.permissions.restartOfAll;
   if (storage === undefined || (!mayFailOver && world.choices.below(2, restartLabel) === 0)) return 'reads';
@@ -108,8 +115,11 @@ export async function readAfterRestart(run: Run, client: LastClient): Promise<vo
 }
 
 /** Reads through each smallest majority of the replicas. The one that has answered last is cut off first, so that another has to answer. */
-export async function readWithFailovers({ world, faults, scenario }: Run, client: LastClient): Promise<void> {
-  const cutOffUsMax = cutOffUsOf(scenario);
+export async function readWithFailovers(
+  { world, faults, scenario, kind }: Run,
+  client: LastClient,
+): Promise<void> {
+  const cutOffUsMax = cutOffUsOf({ scenario, kind });
   world.network.path.healTheRest();
   for (const left = minoritiesOf(replicasAmong(world)); left.length > 0;) {
     world.at(world.nowUs, () => faults.endAll());

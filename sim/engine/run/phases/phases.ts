@@ -1,6 +1,8 @@
 /** When the safety phase and the recovery phase end. The loop pauses at both. */
-import { isClusterOfPrograms } from '../../scenario/cluster.ts';
+
 import type { Scenario } from '../../scenario/index.ts';
+import type { SystemKind } from '../../scenario/kind.ts';
+import type { DrawnScenario } from '../../scenario/scenario.ts';
 import type { Nemesis } from '../../world/faults/nemesis.ts';
 import type { World } from '../../world/world.ts';
 
@@ -40,15 +42,20 @@ export class Phases {
   readonly #nemesis: Nemesis | undefined;
 
   /** @param startEvents those of a short run's events that are meant for the start of the system */
-  constructor(world: World, nemesis: Nemesis | undefined, scenario: Scenario, startEvents = 0) {
+  constructor(
+    world: World,
+    nemesis: Nemesis | undefined,
+    scenario: DrawnScenario,
+    kind: SystemKind,
+    startEvents = 0,
+  ) {
     const { durationUs, recoveryUs, shortRunEvents } = scenario;
     this.#plannedRecoveryUs = recoveryUs;
     // With `stopAfter`, the run keeps its full length, or it would be judged before the clients have stopped.
-    if (isClusterOfPrograms(scenario) && !('stopAfter' in scenario.workload.options))
-      this.keepRecoveryShort();
+    if (kind.isClusterOfPrograms && !('stopAfter' in scenario.workload.options)) this.keepRecoveryShort();
     this.#shortRunEvents = shortRunEvents;
     // For programs, the warm-up does not count at all. That makes their runs longer, which pays off because they are so expensive to start.
-    this.#warmUpEventsMax = isClusterOfPrograms(scenario) ? 0 : startEvents;
+    this.#warmUpEventsMax = kind.isClusterOfPrograms ? 0 : startEvents;
     this.#world = world;
     this.#nemesis = nemesis;
     this.safetyEndUs = durationUs;

@@ -1,6 +1,8 @@
 /** The recovery phase: all faults end for a core of the machines, which must then make progress without the others. */
+
 import type { RecoveryUs } from '../../../check/index.ts';
 import type { Scenario } from '../../scenario/index.ts';
+import type { DrawnScenario } from '../../scenario/scenario.ts';
 import { flawlessSettings, recoverySettings } from '../../scenario/temporary.ts';
 import { chooseCore, hasMajorityOfMembers } from '../../world/faults/core.ts';
 import type { Faults } from '../../world/faults/faults.ts';
@@ -42,10 +44,10 @@ export class Recovery {
   #isSlowedDown = false;
   readonly #world: World;
   readonly #faults: Faults;
-  readonly #scenario: Scenario;
+  readonly #scenario: DrawnScenario;
 
   /** @param usualUs the length of the phase before `withTimeToRecover` */
-  constructor(world: World, faults: Faults, scenario: Scenario, usualUs: number) {
+  constructor(world: World, faults: Faults, scenario: DrawnScenario, usualUs: number) {
     this.usualUs = usualUs;
     this.#world = world;
     this.#faults = faults;

@@ -4,7 +4,6 @@ import type { History } from '../../../check/index.ts';
 import type { Pump, Stop } from '../../kernel/loop.ts';
 import { loadMsMax } from '../../scenario/called-functions.ts';
 import type { Stage } from '../../scenario/catalogue/check-timing.ts';
-import { runsProcesses } from '../../scenario/machines/spec.ts';
 import { untilNothingIsPending, type Wait } from '../../verdict/waiting.ts';
 import type { Run } from '../build.ts';
 import type { LastClient, Step } from '../driver.ts';
@@ -78,8 +77,7 @@ const courses: Readonly<Record<Stage, (run: Run, checker: RunChecker) => Generat
     const wait = whileClientsWork(run, checker.due().length > 0);
     yield () => {
       // Show every server to the checks once more. A process that has left its last request unanswered may never handle another event.
-      if (runsProcesses(run.scenario.machines))
-        for (const machine of world.serverMachines) checks.observe(machine, world);
+      if (run.kind.runsProcesses) for (const machine of world.serverMachines) checks.observe(machine, world);
       recovery.begin(phases.recoveryEndUs - world.nowUs);
       void wait.advance(Number.POSITIVE_INFINITY)();
     };

@@ -5,7 +5,6 @@ import type { Scenario } from '../../scenario/scenario.ts';
 import type { SystemStart } from '../../scenario/slow-start.ts';
 import type { ClusterStudy } from '../../scenario/study.ts';
 import { medianUs } from '../../world/distribution.ts';
-import type { Census } from './census.ts';
 
 /** What a fault-free run has shown. All times are in microseconds, and lists begin with the shortest. */
 export interface Calibration {
@@ -28,17 +27,9 @@ export interface Calibration {
   readonly start?: SystemStart | undefined;
   /** Whether the run has shown a timeout, and has gone on until an operation succeeded. If not, the pace of the seeds is a guess. */
   readonly isReliable: boolean;
-  /** Which entries have turned out to be replicas. Absent if the scenario leaves no doubt. */
-  readonly replicas?: Scenario['replicas'];
   /** What experiments with faults have measured, such as the failover time. */
   readonly study?: ClusterStudy;
-  /** The distinct steps that the system's machines take; see `census.ts`. Absent until a seed's strategy has needed them. */
-  readonly census?: Census;
 }
-
-/** The scenario with the replicas that a fault-free run has found. */
-export const withReplicas = (scenario: Scenario, calibration: Calibration | undefined): Scenario =>
-  calibration?.replicas === undefined ? scenario : { ...scenario, replicas: calibration.replicas };
 
 /** @param startUs the length of the start, if the scenario gives it */
 export function withStudy(calibration: Calibration, study?: ClusterStudy, startUs?: number): Calibration {

@@ -1,6 +1,6 @@
 /** The settings that a seed has drawn. Reports show them, shrinking tries to reset them, and a shrunk scenario keeps those that remain. */
 import { changesTo, fieldsOf, merged } from '../../scenario/changes.ts';
-import type { Changes, Scenario } from '../../scenario/scenario.ts';
+import type { Changes, DrawnScenario, Scenario } from '../../scenario/scenario.ts';
 
 /** A setting that a seed has changed. */
 export interface ChosenSetting {
@@ -22,8 +22,8 @@ export const createSetting = (path: string, value: unknown, changes: Changes): C
 export const withSettings = (
   { varied: _, lockPauses, ...scenario }: Scenario,
   settings: readonly ChosenSetting[],
-): Scenario =>
-  settings.reduce<Scenario>(
+): DrawnScenario =>
+  settings.reduce<DrawnScenario>(
     (changed, { changes }) => merged(changed, changes),
     lockPauses === true ? { lockPauses, ...scenario } : scenario,
   );

@@ -2,13 +2,13 @@
  * How long a system gets to recover if its scenario does not say. A guess at its timeouts must not decide a verdict, so the time is
  * generous. That costs little, because the recovery phase ends as soon as clients are served again.
  */
-import { type Catalogue, isBuiltIn } from '../../scenario/catalogue/catalogue.ts';
+import type { Catalogue } from '../../scenario/catalogue/catalogue.ts';
 import { timingOfCheck } from '../../scenario/catalogue/check-timing.ts';
-import { isClusterOfPrograms } from '../../scenario/cluster.ts';
 import { rounded } from '../../scenario/notation/units.ts';
 import { isOpen } from '../../scenario/open.ts';
 import { progressCheck, progressMsDefault, unknownTimeoutUs } from '../../scenario/progress-bound.ts';
-import type { CheckSpec, Scenario } from '../../scenario/scenario.ts';
+import type { CheckSpec, DrawnScenario, Scenario } from '../../scenario/scenario.ts';
+import type { Profile } from '../profile/profile.ts';
 import { type Calibration, knownTimeouts, weightedTimeouts } from './calibration.ts';
 import type { ChosenSetting } from './chosen.ts';
 import { stopAfter } from './slow.ts';
@@ -38,13 +38,12 @@ export const lastPartFactor = 4;
  * @param given the same as it was parsed
  */
 export function withTimeToRecover(
-  drawn: Scenario,
+  drawn: DrawnScenario,
   given: Scenario,
-  calibration: Calibration,
+  { kind, isBuiltIn: isKnown, calibration }: Profile,
   catalogue: Catalogue,
-): Scenario {
-  if (!isOpen(given, 'recovery')) return drawn;
-  const isKnown = isBuiltIn(given, catalogue);
+): DrawnScenario {
+  if (calibration === undefined || !isOpen(given, 'recovery')) return drawn;
   // Ignore the timers of a user's system, because clients may not depend on them: a timer may be for a chore such as a daily compaction.
   const waits = isKnown ? calibration : { ...calibration, timersUs: [] };
   const ms = Math.round(timeoutUs(drawn, given, waits, isKnown) / 1000);
@@ -64,7 +63,7 @@ export function withTimeToRecover(
   const checks = drawn.checks.map(patient);
   const standbyChecks = drawn.standbyChecks?.map(patient);
   // Requests to programs are expensive, so their recovery phase is not made longer up front. It only goes on while a check is pending.
-  const factor = isClusterOfPrograms(given) ? 1 : ms / progressMsDefault;
+  const factor = kind.isClusterOfPrograms ? 1 : ms / progressMsDefault;
   const recoveryUs = Math.min(
     rounded(factor * drawn.recoveryUs),
     1000 * ms + lastPartFactor * drawn.recoveryUs,
@@ -76,9 +75,9 @@ export function withTimeToRecover(
  * Keeps the clients of a workload with the option `stopAfter` going for as long as a system of a user may take to recover.
  * @param patient the result of `withTimeToRecover`
  */
-export function laterStop(patient: Scenario, given: Scenario, catalogue: Catalogue): ChosenSetting[] {
+export function laterStop(patient: Scenario, given: Scenario, { isBuiltIn }: Profile): ChosenSetting[] {
   const addedUs = patient.recoveryUs - given.recoveryUs;
-  if (addedUs === 0 || !isOpen(given, 'workload.stopAfter') || isBuiltIn(given, catalogue)) return [];
+  if (addedUs === 0 || !isOpen(given, 'workload.stopAfter') || isBuiltIn) return [];
   return [stopAfter(given, patient.durationUs + addedUs)];
 }
 

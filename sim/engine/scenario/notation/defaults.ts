@@ -7,10 +7,10 @@ import { assumes, respecting, strictestOf } from '../assumptions.ts';
 import type { Catalogue } from '../catalogue/catalogue.ts';
 import { isBuiltIn } from '../catalogue/catalogue.ts';
 import { notationsOf } from '../catalogue/plugin.ts';
-import { callsFunctions, hasMajority, isCluster } from '../cluster.ts';
 import { faultList, nemesis as nemesisSection } from '../faults/nemesis.ts';
 import { assumptionsOf, guaranteesOf } from '../guarantees.ts';
 import { serverCount } from '../hosts.ts';
+import { systemKindOf } from '../kind.ts';
 import { runsPrograms } from '../linux.ts';
 import { isMaelstromNode, soleProtocol } from '../machines/spec.ts';
 import { sparesDefault } from '../open.ts';
@@ -41,7 +41,8 @@ export function withDefaults(
   if (machines === undefined) return given;
   const { protocol } = soleProtocol(machines) ?? {};
   // Protocols and libraries are meant to survive faults, so they get some unless the file says what happens.
-  const isFaultTolerant = protocol === undefined ? callsFunctions(given) : !isMaelstromNode(protocol);
+  const isFaultTolerant =
+    protocol === undefined ? systemKindOf(given).callsFunctions : !isMaelstromNode(protocol);
   const declared = parts.flatMap((part) => assumes.optional().parse(assumptionsOf(part)) ?? []);
   const sections = {
     ...given,
@@ -99,7 +100,9 @@ function forAnySystem(sections: Sections, written: DataMap, { workloads }: Catal
     ...sections,
     ...(workload && { workload: Object.assign({ type: described?.name ?? 'none' }, workload) }),
     ...(core && !('core' in written) && { core: 'all' }),
-    ...(nemesis && !isLimited && !hasMajority(sections) && { nemesis: { ...nemesis, down: 'none' } }),
+    ...(nemesis &&
+      !isLimited &&
+      !systemKindOf(sections).hasMajority && { nemesis: { ...nemesis, down: 'none' } }),
   };
 }
 
@@ -139,7 +142,7 @@ export function withoutMajority(scenario: Scenario): Scenario {
 
 /** Whether clients can read back at the end of a run. Runs that are compared serially have final reads of their own. */
 export const readsBack = (system: SystemDescription): boolean =>
-  isCluster(system) && !isComparedSerially(system.workload ?? {});
+  systemKindOf(system).isCluster && !isComparedSerially(system.workload ?? {});
 
 /**
  * Whether the time limit of `progress` defaults to at least `patientProgressMs`. A tighter default is only safe for a built-in protocol

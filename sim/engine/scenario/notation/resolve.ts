@@ -13,10 +13,10 @@ import type { LinuxSpec } from '../../world/programs/linux-choices.ts';
 import { type Catalogue, lookUp, workloadKeysOf } from '../catalogue/catalogue.ts';
 import { pluginKeys, scriptFromPlugin, valuesFor } from '../catalogue/plugin.ts';
 import type { Workload } from '../catalogue/workload.ts';
-import { isClusterOfPrograms } from '../cluster.ts';
 import { guaranteesOf, guarantorFor, ownWorkloadOf, workloadDefaults } from '../guarantees.ts';
 import { countsFor, hostsOf, serverCount } from '../hosts.ts';
 import { invariantIssues } from '../invariants.ts';
+import { systemKindOf } from '../kind.ts';
 import { entriesOf, type MachineSpec, runsProcesses, unnamed } from '../machines/spec.ts';
 import { type System, systemOf } from '../machines/system.ts';
 import { isModulePath } from '../module-path.ts';
@@ -432,7 +432,8 @@ class Resolver {
   #checkMembers(system: System | undefined): void {
     const { faults = [], nemesis, spares = 0, operator, machines = {} } = this.#sections;
     if (system === undefined) return;
-    const isOfPrograms = entriesOf(machines, 'program').length > 0 && isClusterOfPrograms(this.#sections);
+    const isOfPrograms =
+      entriesOf(machines, 'program').length > 0 && systemKindOf(this.#sections).isClusterOfPrograms;
     this.issues.push(...operatorIssues(operator, faults, nemesis, isOfPrograms));
     if (isOfPrograms) return;
     const places: { readonly path: Path; readonly adds: boolean; readonly learns?: boolean }[] = [

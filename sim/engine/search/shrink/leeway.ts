@@ -6,9 +6,9 @@
 import type { HostId } from '../../../../protocols/host.ts';
 import { scriptOf } from '../../run/plan.ts';
 import type { Catalogue } from '../../scenario/catalogue/catalogue.ts';
-import { isClusterOfPrograms } from '../../scenario/cluster.ts';
 import { hostsOf } from '../../scenario/hosts.ts';
 import { hostsNamedBy, mentions } from '../../scenario/hosts-named.ts';
+import { systemKindOf } from '../../scenario/kind.ts';
 import { systemOf } from '../../scenario/machines/system.ts';
 import { isOpen } from '../../scenario/open.ts';
 import { replicatedMachinesOf } from '../../scenario/replicas/replicas.ts';
@@ -69,7 +69,7 @@ export class Leeway {
   alikeServers(scenario: Scenario): HostId[][] {
     const { servers } = hostsOf(systemOf(scenario, this.#catalogue), scenario);
     const members = servers.filter(({ role, isSpare }) => !isSpare && !role.isExemptFromFaults);
-    const sets = isClusterOfPrograms(scenario)
+    const sets = systemKindOf(scenario).isClusterOfPrograms
       ? replicatedMachinesOf(scenario)
       : [...Map.groupBy(members, ({ role }) => role).values()].map((alike) => alike.map(({ id }) => id));
     const { core } = this.#given;

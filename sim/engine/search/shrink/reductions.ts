@@ -2,12 +2,12 @@
 import type { HostId } from '../../../../protocols/host.ts';
 import { lastEntryUs, withScript } from '../../run/plan.ts';
 import type { Catalogue } from '../../scenario/catalogue/catalogue.ts';
-import { isCluster, isClusterOfPrograms } from '../../scenario/cluster.ts';
 import { conditions } from '../../scenario/conditions.ts';
 import { keepsGuarantees } from '../../scenario/guarantees.ts';
 import { clientIds, isClient } from '../../scenario/hosts.ts';
 import { hostsIn, mentions, restrictedTo, withExistingHosts } from '../../scenario/hosts-named.ts';
 import type { Scenario } from '../../scenario/index.ts';
+import { systemKindOf } from '../../scenario/kind.ts';
 import type { System } from '../../scenario/machines/system.ts';
 import { rounded } from '../../scenario/notation/units.ts';
 import { progressCheck } from '../../scenario/progress-bound.ts';
@@ -93,7 +93,7 @@ export function withRecoveryOf(scenario: Scenario, recoveryUs: number): Scenario
 /** Fewer servers, but enough for the protocol, and all that the core and the operations name. */
 export const fewerServers: Reduction = function* (scenario, { system, catalogue }) {
   // The others would go on looking for a replica that is missing.
-  if (isClusterOfPrograms(scenario)) return;
+  if (systemKindOf(scenario).isClusterOfPrograms) return;
   for (const [role, count] of Object.entries(scenario.nodes)) {
     for (const fewer of [1, 2, 3, 4, 5, 7]) {
       if (fewer >= count) break;
@@ -131,7 +131,7 @@ export const fewerClients: Reduction = function* (scenario, { system }) {
 /** Each client waits for its previous operation. */
 export const sequential: Reduction = function* (scenario) {
   const { workload } = scenario;
-  if (!workload.script?.some(({ overlaps }) => overlaps) || !isCluster(scenario)) return;
+  if (!workload.script?.some(({ overlaps }) => overlaps) || !systemKindOf(scenario).isCluster) return;
   const script = workload.script.map(({ overlaps: _, ...operation }) => operation);
   yield { ...scenario, workload: { ...workload, script } };
 };

@@ -7,8 +7,8 @@ import { focusedOn } from '../../run/judging/causes.ts';
 import type { Outcome } from '../../run/outcome.ts';
 import type { Catalogue } from '../../scenario/catalogue/catalogue.ts';
 import { classOf } from '../../scenario/catalogue/check-timing.ts';
-import { hasShortRuns, isClusterOfPrograms } from '../../scenario/cluster.ts';
 import type { Scenario } from '../../scenario/index.ts';
+import { systemKindOf } from '../../scenario/kind.ts';
 import { systemOf } from '../../scenario/machines/system.ts';
 import { progressCheck } from '../../scenario/progress-bound.ts';
 import type { SearchPlugin } from '../method.ts';
@@ -75,13 +75,14 @@ function traitsOf(
   catalogue: Catalogue,
 ): FailureTraits {
   const checkClass = classOf(violation.check, catalogue);
+  const kind = systemKindOf(scenario);
   const plugins: readonly SearchPlugin[] = catalogue.plugins;
   return {
     needsLoad: checkClass === 'rate',
     isLiveness: checkClass === 'liveness',
     isCostly: plugins.some((plugin) => plugin.isSlowToShow?.(violation)),
-    isClusterOfPrograms: isClusterOfPrograms(scenario),
-    hasShortRuns: hasShortRuns(scenario),
+    isClusterOfPrograms: kind.isClusterOfPrograms,
+    hasShortRuns: kind.hasShortRuns,
     hasScript: scenario.workload.script !== undefined,
     mayRetime,
   };

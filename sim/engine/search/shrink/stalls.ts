@@ -5,7 +5,7 @@
 import { isWarning } from '../../../check/verdict.ts';
 import type { Outcome } from '../../run/outcome.ts';
 import { scriptOf, withScript } from '../../run/plan.ts';
-import { hasShortRuns } from '../../scenario/cluster.ts';
+import { systemKindOf } from '../../scenario/kind.ts';
 import { progressBoundUs, progressCheck } from '../../scenario/progress-bound.ts';
 import type { Scenario } from '../../scenario/scenario.ts';
 import { withoutRecovery, withRecoveryOf } from './reductions.ts';
@@ -31,7 +31,7 @@ export const isLongStall = (
   scenario: Scenario,
   { violations: [violation], record, study }: Outcome,
 ): boolean =>
-  hasShortRuns(scenario) &&
+  systemKindOf(scenario).hasShortRuns &&
   violation?.check === progressCheck &&
   !isWarning(violation) &&
   shortBoundsUs({ checks: record?.checks ?? [], ...(study && { study }) }).length > 0;

@@ -2,7 +2,6 @@
 
 import type { RandomStream } from '../../kernel/choices.ts';
 import type { RunContext } from '../../run/strategy.ts';
-import { isCluster } from '../../scenario/cluster.ts';
 import type { Nemesis, PlannedFault } from '../../world/faults/nemesis.ts';
 import type { Machine } from '../../world/machines/machine.ts';
 import { Timeouts } from '../../world/machines/timeouts.ts';
@@ -12,10 +11,10 @@ import type { World } from '../../world/world.ts';
 import { killOf } from './events/kill-moments.ts';
 
 /** Learns timeouts while the run goes on, so that they include those which a seed has drawn, and those which only follow a fault. */
-export function watchTimeouts({ world, scenario }: Pick<RunContext, 'world' | 'scenario'>): Timeouts {
+export function watchTimeouts({ world, kind }: Pick<RunContext, 'world' | 'kind'>): Timeouts {
   const timeouts = new Timeouts();
   // Only the timers of a cluster are worth aiming at. Those of a database mostly belong to its connection pools.
-  if (isCluster(scenario)) world.observers.subscribe({ wait: (us) => timeouts.note(us) });
+  if (kind.isCluster) world.observers.subscribe({ wait: (us) => timeouts.note(us) });
   return timeouts;
 }
 

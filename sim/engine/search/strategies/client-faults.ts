@@ -1,13 +1,13 @@
 /** What the strategies that target clients have in common. */
 import type { Choices } from '../../kernel/choices.ts';
 import { type ChosenSetting, createSetting } from '../../run/settings/chosen.ts';
-import { runsClientCode } from '../../scenario/cluster.ts';
+import { systemKindOf } from '../../scenario/kind.ts';
 import type { Scenario } from '../../scenario/scenario.ts';
 
 /** Lets the strategy target clients, if they run code of the system. */
 export function includingClients(scenario: Scenario): ChosenSetting[] {
   const clients = scenario.assumes?.clientsStayUp ? 'stay up' : 'may crash';
-  return runsClientCode(scenario)
+  return systemKindOf(scenario).runsClientCode
     ? [createSetting('nemesis.targets', 'clients too', { nemesis: { clients } })]
     : [];
 }

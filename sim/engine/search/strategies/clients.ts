@@ -3,7 +3,7 @@
  * write to a quorum, run the steps of a saga, or number its requests.
  */
 import type { RunContext, Strategy } from '../../run/strategy.ts';
-import { runsClientCode } from '../../scenario/cluster.ts';
+import { systemKindOf } from '../../scenario/kind.ts';
 import { isOpen } from '../../scenario/open.ts';
 import type { Nemesis } from '../../world/faults/nemesis.ts';
 import type { Machine } from '../../world/machines/machine.ts';
@@ -17,7 +17,7 @@ export const clients: Strategy = {
   about:
     'Clients crash, pause or are cut off in the middle of an operation, and have several calls in flight.',
   appliesTo: (subject) =>
-    runsClientCode(subject) &&
+    systemKindOf(subject).runsClientCode &&
     (isOpen(subject, 'nemesis.targets') || isOpen(subject, 'workload.concurrency')),
   contention: [1, 2],
   settings: ({ scenario, choices }) => [

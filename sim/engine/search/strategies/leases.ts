@@ -8,7 +8,7 @@ import { isLong, type LockHold, type LockLog } from '../../../check/index.ts';
 import type { RandomStream } from '../../kernel/choices.ts';
 import { createSetting } from '../../run/settings/chosen.ts';
 import type { RunContext, Strategy } from '../../run/strategy.ts';
-import { callsFunctions } from '../../scenario/cluster.ts';
+import { systemKindOf } from '../../scenario/kind.ts';
 import { formatDuration } from '../../scenario/notation/units.ts';
 import { writeDistribution } from '../../scenario/notation/write-values.ts';
 import { isOpen } from '../../scenario/open.ts';
@@ -35,7 +35,7 @@ export const leases: Strategy = {
   about: 'The holder of a lock is paused or cut off until another client has got the lock.',
   appliesTo: ({ nemesis, machines, workload, varied }) =>
     workload?.type === 'mutex' &&
-    callsFunctions({ machines, workload }) &&
+    systemKindOf({ machines, workload }).callsFunctions &&
     nemesis !== undefined &&
     // Clients that run the lock themselves are targeted unless the scenario's targets leave them out.
     (workload.settings?.run === undefined ||

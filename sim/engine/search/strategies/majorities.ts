@@ -10,7 +10,6 @@
 import type { HostId } from '../../../../protocols/host.ts';
 import type { RandomStream } from '../../kernel/choices.ts';
 import type { RunContext, Strategy } from '../../run/strategy.ts';
-import { isCluster } from '../../scenario/cluster.ts';
 import { replicasAmong } from '../../scenario/hosts.ts';
 import { isOpen } from '../../scenario/open.ts';
 import { createSampler, medianUs } from '../../world/distribution.ts';
@@ -94,7 +93,7 @@ class Splits {
     this.#replicas = replicas;
     this.#timeouts = watchTimeouts(run);
     const random = run.world.choices.stream('majorities');
-    const isOneCluster = isCluster(run.scenario);
+    const isOneCluster = run.kind.isCluster;
     const allowed = isOneCluster ? allowedFates(nemesis) : [];
     const create = (wanted: readonly Fate[], spans: readonly FaultSpan[]) =>
       new MessageFaults(run, nemesis, {

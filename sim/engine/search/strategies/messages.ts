@@ -4,7 +4,7 @@
  */
 
 import type { Strategy } from '../../run/strategy.ts';
-import { isCluster } from '../../scenario/cluster.ts';
+import { systemKindOf } from '../../scenario/kind.ts';
 import { allowsFault } from '../../world/faults/permissions.ts';
 import { someOf, startThinned } from './aim.ts';
 import { allowedFates, MessageFaults, spans } from './message-faults.ts';
@@ -13,7 +13,7 @@ export const messages: Strategy = {
   name: 'messages',
   about: 'Individual messages are lost, arrive much later, or are followed by a restart.',
   appliesTo: ({ nemesis, ...system }) =>
-    isCluster(system) &&
+    systemKindOf(system).isCluster &&
     nemesis !== undefined &&
     (allowsFault(nemesis, 'packet') || allowsFault(nemesis, 'kill')),
   contention: [1, 6],

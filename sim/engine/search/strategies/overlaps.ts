@@ -5,8 +5,8 @@
 
 import type { HostId } from '../../../../protocols/host.ts';
 import type { RunContext, Strategy } from '../../run/strategy.ts';
-import { isCluster } from '../../scenario/cluster.ts';
 import { replicasAmong } from '../../scenario/hosts.ts';
+import { systemKindOf } from '../../scenario/kind.ts';
 import { createSampler } from '../../world/distribution.ts';
 import type { Nemesis } from '../../world/faults/nemesis.ts';
 import { allowsFault } from '../../world/faults/permissions.ts';
@@ -17,7 +17,7 @@ export const overlaps: Strategy = {
   name: 'overlaps',
   about: 'Two quorums overlap in one machine, which keeps restarting.',
   appliesTo: ({ nemesis, ...system }) =>
-    isCluster(system) &&
+    systemKindOf(system).isCluster &&
     nemesis !== undefined &&
     allowsFault(nemesis, 'kill') &&
     allowsFault(nemesis, 'partition', 'bridge'),

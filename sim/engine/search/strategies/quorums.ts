@@ -5,8 +5,8 @@
  */
 
 import type { Strategy } from '../../run/strategy.ts';
-import { isCluster } from '../../scenario/cluster.ts';
 import { replicasAmong } from '../../scenario/hosts.ts';
+import { systemKindOf } from '../../scenario/kind.ts';
 import { allowsFault } from '../../world/faults/permissions.ts';
 import type { Packet } from '../../world/network/packet.ts';
 import type { World } from '../../world/world.ts';
@@ -18,7 +18,7 @@ export const quorums: Strategy = {
   name: 'quorums',
   about: 'Each broadcast reaches only a bare majority in time.',
   appliesTo: ({ nemesis, ...system }) =>
-    isCluster(system) &&
+    systemKindOf(system).isCluster &&
     nemesis !== undefined &&
     (allowsFault(nemesis, 'packet', 'loss') || allowsFault(nemesis, 'packet', 'delay')),
   contention: [1, 2],

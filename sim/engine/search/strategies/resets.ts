@@ -7,7 +7,7 @@
 import type { Ratio } from '../../../../protocols/host.ts';
 import { createSetting } from '../../run/settings/chosen.ts';
 import type { Strategy } from '../../run/strategy.ts';
-import { isClusterOfPrograms } from '../../scenario/cluster.ts';
+import { systemKindOf } from '../../scenario/kind.ts';
 import { medianUs } from '../../world/distribution.ts';
 import { allowsFault } from '../../world/faults/permissions.ts';
 
@@ -25,7 +25,7 @@ export const resets: Strategy = {
   appliesTo: ({ nemesis, network, ...system }) =>
     nemesis !== undefined &&
     allowsFault(nemesis, 'packet', 'reset') &&
-    (isClusterOfPrograms(system) || network?.transport === 'stream'),
+    (systemKindOf(system).isClusterOfPrograms || network?.transport === 'stream'),
   settings: () => [createSetting('network.loss', '0%', { network: { loss: [0, 1] } })],
   install({ nemesis, world, scenario }) {
     if (nemesis === undefined) return;

@@ -12,7 +12,12 @@ import { type ExecutedLines, LineCounter } from './line-counter.ts';
 
 export class CoverageMeter {
   readonly #counter = new LineCounter();
-  #isLoaded = false;
+  #loading: ExecutedLines[] | undefined;
+
+  /** Takes what has been executed so far for the loading of the module. Only the first call counts. */
+  noteLoading(module: Pick<LoadedModule, 'sources'> | undefined): void {
+    this.#loading ??= this.#counter.take(module?.sources() ?? []);
+  }
 
   /** The lines that were executed since the last call, for a job that is too long to be run again without its faults. */
   lines(module: Pick<LoadedModule, 'sources'> | undefined): Coverage {
@@ -23,8 +28,7 @@ export class CoverageMeter {
   }
 
   /**
-   * Runs a seed with its faults and without any, which shows what is executed only because of faults. What has been
-   * executed before the first call belongs to the loading of the module.
+   * Runs a seed with its faults and without any, which shows what is executed only because of faults.
    * @param module the user's module, if there is one
    */
   async measure(
@@ -33,9 +37,9 @@ export class CoverageMeter {
     run: (scenario: Scenario, record: 'lean' | 'full') => Promise<Outcome>,
   ): Promise<Coverage> {
     const take = () => (module === undefined ? [] : this.#counter.take(module.sources()));
-    const before = take();
-    const loading = this.#isLoaded ? [] : before;
-    this.#isLoaded = true;
+    this.noteLoading(module);
+    const loading = this.#loading!.splice(0);
+    take();
     const { record } = await run(scenario, 'full');
     const faults = take();
     await run({ ...scenario, without: faultKinds }, 'lean');

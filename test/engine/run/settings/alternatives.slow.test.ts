@@ -1,4 +1,5 @@
 /** What seeds draw from the values that a file lists under `vary`. */
+
 import { expect, test } from 'vitest';
 import { catalogue } from '../../../../scenarios/catalogue.ts';
 import {
@@ -10,8 +11,9 @@ import {
 } from '../../../../sim/engine/index.ts';
 import { Choices } from '../../../../sim/engine/kernel/choices.ts';
 import { hasSetting, withSettings } from '../../../../sim/engine/run/settings/chosen.ts';
-import { drawSettings } from '../../../../sim/engine/run/settings/draw.ts';
+import { drawVariedSettings } from '../../../../sim/engine/run/settings/varied.ts';
 import { outcomeOf } from '../../../determinism/runs.ts';
+import { profileWith } from '../../../profiles.ts';
 
 function scenarioOf(lines: string): Scenario {
   const parsed = parseScenario(`schema: 1\nname: varied\nfaults: []${lines}`, { file: 'x.yaml', catalogue });
@@ -65,8 +67,8 @@ test('many seeds change nothing, and as many change everything', () => {
   ];
   const alternatives = [{ value: 1, changes: {} }];
   const scenario = { ...varied, varied: paths.map((path) => ({ path, alternatives, isRequested: true })) };
-  const options = { catalogue, calibration: undefined, contention: [1, 3] } as const;
-  const counts = seedsTo(300).map((seed) => drawSettings(scenario, new Choices(seed), options).length);
+  const options = { catalogue, profile: profileWith(scenario, catalogue), contention: [1, 3] } as const;
+  const counts = seedsTo(300).map((seed) => drawVariedSettings(scenario, new Choices(seed), options).length);
   // With independent choices, each of these would happen in one of 64 seeds.
   for (const extreme of [0, 6])
     expect(counts.filter((count) => count === extreme).length).toBeGreaterThan(40);

@@ -1,4 +1,5 @@
 /** What seeds draw when a scenario leaves it open. */
+
 import { describe, expect, test } from 'vitest';
 import type { Host } from '../../../../protocols/host.ts';
 import type { OptionTable } from '../../../../protocols/options.ts';
@@ -15,6 +16,7 @@ import { planOf } from '../../../../sim/engine/run/plan.ts';
 import { withModule } from '../../../../sim/engine/scenario/catalogue/catalogue.ts';
 import { seedsBetween } from '../../../../sim/engine/search/seeds.ts';
 import { makePump } from '../../../../sim/sandbox/guards/pump.ts';
+import { Profiles } from '../../../profiles.ts';
 
 type Value = string | number | null;
 type Wire = { ask(request: { key: string; value?: Value }): Value };
@@ -68,10 +70,10 @@ function setUp(lines: string, design: Design = {}) {
 
 async function runsOf(lines: string, design: Design = {}, count = 40, record: 'lean' | 'full' = 'lean') {
   const { scenario, catalogue } = setUp(lines, design);
-  const [pump, calibrationCache] = [await makePump(), new WeakMap()];
+  const [pump, profiles] = [await makePump(), new Profiles()];
   const outcomes: Outcome[] = [];
   for (const seed of seedsBetween(1, count, scenario))
-    outcomes.push(await simulate(scenario, seed, catalogue, pump, { calibrationCache, record }));
+    outcomes.push(await profiles.simulate(scenario, seed, catalogue, pump, { record }));
   const valuesOf = (path: string) =>
     [...new Set(outcomes.flatMap(({ drawn }) => drawn?.[path] ?? []))].sort();
   return { scenario, catalogue, pump, outcomes, valuesOf };

@@ -1,15 +1,15 @@
 /** The long faults that seeds of programs draw. */
+
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { settingsOf } from '../../../../sim/engine/run/build.ts';
 import { planOf } from '../../../../sim/engine/run/plan.ts';
 import { withSettings } from '../../../../sim/engine/run/settings/chosen.ts';
 import { writeScenario } from '../../../../sim/engine/scenario/notation/write.ts';
-import { parseSeed } from '../../../../sim/engine/search/seed.ts';
 import { seedsBetween } from '../../../../sim/engine/search/seeds.ts';
 import type { ScenarioValue } from '../../../../sim/main.ts';
 import { runGuarded } from '../../../../sim/sandbox/harness/guarded.ts';
 import { loadInput } from '../../../load.ts';
+import { drawnBy } from '../../../profiles.ts';
 import { projectOf } from '../../../programs/process/projects.ts';
 
 const store = `require('node:http').createServer((_, response) => response.end()).listen(80);`;
@@ -30,7 +30,7 @@ async function load(more: object) {
 async function incidentsOf(more: object) {
   const { scenario, catalogue } = await load(more);
   return seedsBetween(1, 20, scenario).flatMap((seed) => {
-    const settings = settingsOf(scenario, parseSeed(seed), catalogue, {});
+    const { settings } = drawnBy(scenario, seed, catalogue);
     const { nemesis, durationUs } = withSettings(scenario, settings);
     return nemesis?.incident === undefined
       ? []

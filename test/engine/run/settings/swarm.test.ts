@@ -1,13 +1,14 @@
 /** How seeds draw the kinds of faults, their frequency and their length. */
+
 import { describe, expect, test } from 'vitest';
 import { catalogue } from '../../../../scenarios/catalogue.ts';
 import { parseScenario, readScenario, type Scenario, writeScenario } from '../../../../sim/engine/index.ts';
-import { buildRun, settingsOf } from '../../../../sim/engine/run/build.ts';
+import { buildRun } from '../../../../sim/engine/run/build.ts';
 import { withSettings } from '../../../../sim/engine/run/settings/chosen.ts';
 import { isOpen } from '../../../../sim/engine/scenario/open.ts';
-import { parseSeed } from '../../../../sim/engine/search/seed.ts';
 import { outcomeOf } from '../../../determinism/runs.ts';
 import { loadScenario } from '../../../load.ts';
+import { drawnBy } from '../../../profiles.ts';
 
 function scenarioOf(lines: string): Scenario {
   const text = `schema: 1\nname: swarm\nprotocol: election\nduration: 1s\nrecovery: 1s\n${lines}`;
@@ -21,8 +22,7 @@ const given = `faults: [${kinds}], every: 100ms, lasts: { dist: uniform, min: 40
 const swarm = scenarioOf(`nemesis: { ${given}, swarm: true }`);
 const seeds = Array.from({ length: 200 }, (_, index) => String(index + 1));
 
-const settingsFor = (scenario: Scenario, seed: string) =>
-  settingsOf(scenario, parseSeed(seed), catalogue, {});
+const settingsFor = (scenario: Scenario, seed: string) => drawnBy(scenario, seed, catalogue).settings;
 const nemesesOf = (scenario: Scenario) =>
   seeds.map((seed) => withSettings(scenario, settingsFor(scenario, seed)).nemesis!);
 const drawnPaths = (scenario: Scenario, suffix = '') =>
@@ -47,7 +47,7 @@ describe('with swarm: true', () => {
 
   test('strategies may still cause the kinds that a seed omits', () => {
     for (const seed of seeds.slice(0, 10)) {
-      const { nemesis, world } = buildRun(swarm, parseSeed(seed), catalogue, {});
+      const { nemesis, world } = buildRun(drawnBy(swarm, seed, catalogue), catalogue, {});
       expect(kinds.filter((kind) => nemesis!.permissions.allows(kind))).toEqual(kinds);
       expect(nemesis!.permissions.allows('disk')).toBe(false);
       world.release();
@@ -118,8 +118,9 @@ test('seeds draw nothing for a service, except what the file asks for', async ()
     });
     if (!loading.ok) throw new Error(JSON.stringify(loading.problems));
     const { scenario, catalogue } = loading.loaded;
-    const settings = seeds.flatMap((seed) => settingsOf(scenario, parseSeed(seed), catalogue, {}));
-    return [...new Set(settings.map(({ path }) => path))].sort();
+    const settings = seeds.flatMap((seed) => drawnBy(scenario, seed, catalogue).settings);
+    // The choices of Linux are drawn for any program.
+    return [...new Set(settings.flatMap(({ path }) => (path.startsWith('linux.') ? [] : path)))].sort();
   };
   expect(await pathsWith([])).toEqual([]);
   expect(await pathsWith(['nemesis.swarm=true', 'vary={ clocks.skew: [1s] }'])).toEqual([

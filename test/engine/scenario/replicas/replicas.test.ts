@@ -3,7 +3,7 @@ import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { replicasText } from '../../../../reports/words/treatment.ts';
 import type { Scenario } from '../../../../sim/engine/index.ts';
-import { hasMajority, isCluster, observedReplicas } from '../../../../sim/engine/scenario/cluster.ts';
+import { observedReplicas, systemKindOf } from '../../../../sim/engine/scenario/kind.ts';
 import { programSchema } from '../../../../sim/engine/scenario/machines/program.ts';
 import type { Machines } from '../../../../sim/engine/scenario/machines/spec.ts';
 import { codeOf } from '../../../../sim/engine/scenario/replicas/code.ts';
@@ -63,7 +63,7 @@ describe('before any run', () => {
   test('entries that run the same code are replicas, whatever they are called', () => {
     const machines = running({ n1: './proxy.js', n2: './app a', b: './app b', d: './app --join a' });
     expect(findReplicas({ machines })).toEqual([['n2', 'b', 'd']]);
-    expect(hasMajority({ machines })).toBe(true);
+    expect(systemKindOf({ machines }).hasMajority).toBe(true);
   });
 
   test('so are those among which clients choose', () => {
@@ -84,9 +84,10 @@ describe('before any run', () => {
       ['a', 'd'],
       ['n1', 'n2'],
     ]);
-    expect(isCluster({ machines: running({ api: './app api', worker: './app worker' }), replicas: [] })).toBe(
-      false,
-    );
+    expect(
+      systemKindOf({ machines: running({ api: './app api', worker: './app worker' }), replicas: [] })
+        .isCluster,
+    ).toBe(false);
   });
 
   test('that key may only name entries, and each only once', () => {

@@ -1,4 +1,5 @@
 /** Attacks whose bugs another attack might also stumble upon. Each is played alone here. */
+
 import { fileURLToPath } from 'node:url';
 import { afterEach, expect, test, vi } from 'vitest';
 import type { Attack } from '../../../../sim/engine/search/strategies/attacks/attacker.ts';
@@ -6,8 +7,8 @@ import { lateRequest } from '../../../../sim/engine/search/strategies/attacks/ca
 import { restartedVoters, secondVote } from '../../../../sim/engine/search/strategies/attacks/leaders.ts';
 import { attacksOn } from '../../../../sim/engine/search/strategies/attacks/table.ts';
 import type { ScenarioValue } from '../../../../sim/main.ts';
-import { runGuarded } from '../../../../sim/sandbox/harness/guarded.ts';
 import { loadInput } from '../../../load.ts';
+import { Profiles } from '../../../profiles.ts';
 
 const fixture = (name: string) => fileURLToPath(new URL(`fixtures/${name}.js`, import.meta.url));
 
@@ -19,9 +20,9 @@ async function violatedBy(attack: Attack, system: object): Promise<string | unde
   const { scenario, catalogue } = (await loadInput(given as ScenarioValue, {})).loaded;
   for (const other of attacksOn(scenario.workload))
     if (other !== attack) vi.spyOn(other, 'suits').mockReturnValue(false);
-  const options = { calibrationCache: new WeakMap() };
+  const profiles = new Profiles();
   for (const seed of '123') {
-    const [violation] = (await runGuarded(scenario, `${seed}+attacks`, catalogue, options)).violations;
+    const [violation] = (await profiles.runGuarded(scenario, `${seed}+attacks`, catalogue)).violations;
     if (violation !== undefined) return violation.check;
   }
   return undefined;

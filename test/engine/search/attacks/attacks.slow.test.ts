@@ -1,4 +1,5 @@
 /** The study of a cluster of programs, and the attacks on it. */
+
 import { fileURLToPath } from 'node:url';
 import { describe, expect, test } from 'vitest';
 import { exclusionsFor } from '../../../../sim/engine/explain/exclusions.ts';
@@ -10,6 +11,7 @@ import { seedsBetween } from '../../../../sim/engine/search/seeds.ts';
 import type { ScenarioValue } from '../../../../sim/main.ts';
 import { runGuarded } from '../../../../sim/sandbox/harness/guarded.ts';
 import { loadInput } from '../../../load.ts';
+import { Profiles } from '../../../profiles.ts';
 import { check } from '../../../results.ts';
 
 const fixture = (name: string) => fileURLToPath(new URL(`fixtures/${name}.js`, import.meta.url));
@@ -18,12 +20,14 @@ async function cluster(program: string, env: object, more: object) {
   const machines = { n: { run: fixture(program), count: 3, env: { PEERS: '{peers}', ...env } } };
   const given = { machines, workload: { type: 'kv' }, checks: [], ...more };
   const { scenario, catalogue } = (await loadInput(given as ScenarioValue, {})).loaded;
-  const options = { record: 'full', calibrationCache: new WeakMap() } as const;
+  const profiles = new Profiles();
+  const options = { record: 'full' } as const;
   return {
     scenario,
     catalogue,
-    run: (seed: string, other = scenario) => runGuarded(other, seed, catalogue, options),
-    study: async (seed = '1') => (await runGuarded(scenario, seed, catalogue, { untilUs: 1 })).study!,
+    run: (seed: string, other = scenario) => profiles.runGuarded(other, seed, catalogue, options),
+    study: async (seed = '1') =>
+      (await profiles.runGuarded(scenario, seed, catalogue, { untilUs: 1 })).study!,
   };
 }
 
@@ -203,9 +207,11 @@ describe('a minority stays down', () => {
       nemesis: {},
       ...more,
     });
-    const options = { untilUs: 1, calibrationCache: new WeakMap() };
+    const profiles = new Profiles();
+    const options = { untilUs: 1 };
     const cores = [];
-    for (const seed of '1234') cores.push((await runGuarded(scenario, seed, catalogue, options)).drawn?.core);
+    for (const seed of '1234')
+      cores.push((await profiles.runGuarded(scenario, seed, catalogue, options)).drawn?.core);
     expect(cores.includes('majority')).toBe(expected);
   });
 

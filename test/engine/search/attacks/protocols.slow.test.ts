@@ -1,22 +1,24 @@
 /** The study and the attacks, on protocols. */
+
 import { expect, test } from 'vitest';
 import { firstDifference, planOf } from '../../../../sim/engine/run/plan.ts';
 import { seedsBetween } from '../../../../sim/engine/search/seeds.ts';
 import type { ScenarioValue } from '../../../../sim/main.ts';
 import { runGuarded } from '../../../../sim/sandbox/harness/guarded.ts';
 import { loadInput, loadScenario } from '../../../load.ts';
+import { Profiles } from '../../../profiles.ts';
 
 async function load(name: string, ...set: string[]) {
   const file = name.includes('/') ? name : `tuning/${name}/scenario`;
   const loading = await loadScenario(`test/bench/protocols/${file}.yaml`, { set });
   if (!loading.ok) throw new Error(loading.problems[0]!.message);
   const { scenario, catalogue } = loading.loaded;
-  const calibrationCache = new WeakMap();
+  const profiles = new Profiles();
   return {
     scenario,
-    run: (seed: string) => runGuarded(scenario, seed, catalogue, { calibrationCache }),
+    run: (seed: string) => profiles.runGuarded(scenario, seed, catalogue),
     record: (seed: string, other = scenario) =>
-      runGuarded(other, seed, catalogue, { record: 'full', calibrationCache }),
+      profiles.runGuarded(other, seed, catalogue, { record: 'full' }),
   };
 }
 

@@ -19,11 +19,10 @@ import {
   writeScenario,
 } from '../../../../sim/engine/index.ts';
 import { Choices } from '../../../../sim/engine/kernel/choices.ts';
-import { settingsOf } from '../../../../sim/engine/run/build.ts';
-import { drawSettings } from '../../../../sim/engine/run/settings/draw.ts';
+import { drawVariedSettings } from '../../../../sim/engine/run/settings/varied.ts';
 import { checkTotalsOf } from '../../../../sim/engine/search/check-totals.ts';
-import { parseSeed } from '../../../../sim/engine/search/seed.ts';
 import { listStrategies } from '../../../../sim/engine/search/seeds.ts';
+import { drawnBy, profileWith } from '../../../profiles.ts';
 import { repetitions } from '../../../release.ts';
 import * as own from './protocols.ts';
 import { parsed, subject } from './runs.ts';
@@ -238,15 +237,13 @@ describe('by default', () => {
       isReliable: true,
     };
     const isBusy = (seed: number) =>
-      settingsOf(scenario, parseSeed(`${seed}+events`), catalogue, { calibration }).some(
+      drawnBy(scenario, `${seed}+events`, catalogue, calibration).settings.some(
         ({ changes }) => changes.shortRunEvents === 30_000,
       );
     const busy = Array.from({ length: 1000 }, (_, at) => at + 1).filter(isBusy);
     expect(busy.length).toBeLessThan(15);
     const store = subject({ ...raft }, '');
-    const ofStore = settingsOf(store.scenario, parseSeed(`${busy[0]}+events`), store.catalogue, {
-      calibration,
-    });
+    const ofStore = drawnBy(store.scenario, `${busy[0]}+events`, store.catalogue, calibration).settings;
     expect(ofStore.filter(({ value }) => value === '0').map(({ path }) => path)).toEqual(
       expect.arrayContaining(['workload.cas', 'workload.deletes']),
     );
@@ -259,9 +256,9 @@ describe('by default', () => {
     const sizes = Array.from(
       { length: 60 },
       (_, seed) =>
-        drawSettings(scenario, new Choices(`${seed}`), {
+        drawVariedSettings(scenario, new Choices(`${seed}`), {
           catalogue,
-          calibration: undefined,
+          profile: profileWith(scenario, catalogue),
           contention: [1, 1],
         }).find(({ path }) => path.startsWith('nodes.'))?.value,
     );

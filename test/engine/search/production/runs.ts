@@ -1,4 +1,5 @@
 /** Runs small protocols as those of a user, with scenarios that say next to nothing. */
+
 import type { Protocol } from '../../../../protocols/protocol.ts';
 import { catalogue as builtIn } from '../../../../scenarios/catalogue.ts';
 import {
@@ -7,11 +8,11 @@ import {
   type Outcome,
   parseScenario,
   shrink,
-  simulate,
   type Trial,
   withModule,
 } from '../../../../sim/engine/index.ts';
 import { makePump } from '../../../../sim/sandbox/guards/pump.ts';
+import { Profiles } from '../../../profiles.ts';
 
 const pump = await makePump({});
 
@@ -27,9 +28,9 @@ export function subject(protocol: Protocol, lines: string) {
   const parsing = parsed(protocol, lines);
   if (!parsing.ok) throw new Error(JSON.stringify(parsing.problems));
   const { scenario, catalogue } = parsing;
-  const calibrationCache = new WeakMap();
+  const profiles = new Profiles();
   const trial: Trial = (other, seed, record, replay) =>
-    simulate(other, seed, catalogue, pump, { record, calibrationCache, ...(replay && { replay }) });
+    profiles.simulate(other, seed, catalogue, pump, { record, ...(replay && { replay }) });
 
   /** The recorded runs of the first seeds of a strategy, up to one that fails. */
   async function runs(strategy: string, count: number, first = 1): Promise<Outcome[]> {

@@ -1,12 +1,13 @@
 /** Plays the whole phase of single faults on a scenario, in this thread. */
+
 import { fileURLToPath } from 'node:url';
 import { vi } from 'vitest';
 import type { Outcome, Scenario } from '../../../../sim/engine/index.ts';
 import { singleFaultSeed } from '../../../../sim/engine/search/seed.ts';
 import { singleFaultTable } from '../../../../sim/engine/search/strategies/single-faults/table.ts';
 import type { ScenarioValue } from '../../../../sim/main.ts';
-import { runGuarded } from '../../../../sim/sandbox/harness/guarded.ts';
 import { loadInput } from '../../../load.ts';
+import { Profiles } from '../../../profiles.ts';
 
 export const fixture = (name: string) => fileURLToPath(new URL(`fixtures/${name}.js`, import.meta.url));
 
@@ -37,9 +38,10 @@ export function onlyFaults(...names: string[]): void {
 
 export async function phaseOf(given: object, record?: 'full') {
   const { loaded } = await loadInput(given as ScenarioValue, {});
-  const options = { calibrationCache: new WeakMap(), ...(record && { record }) };
+  const profiles = new Profiles();
+  const options = { ...(record && { record }) };
   const run = (seed: string, scenario: Scenario = loaded.scenario) =>
-    runGuarded(scenario, seed, loaded.catalogue, options);
+    profiles.runGuarded(scenario, seed, loaded.catalogue, options);
   /** The outcome of each part, up to the first that does not pass. */
   async function play(): Promise<Outcome[]> {
     const outcomes = [await run(singleFaultSeed(1))];

@@ -1,5 +1,4 @@
 /** Attacks in which a request or a message arrives a second time, after the system has moved on. */
-import { runsClientCode } from '../../../scenario/cluster.ts';
 import { isReply } from '../message-faults.ts';
 import type { Attack } from './attacker.ts';
 import { type AttemptedFault, isInForce } from './faults.ts';
@@ -10,7 +9,7 @@ export const lostAnswer: Attack = {
   name: 'lost answer',
   needs: ['partition'],
   suits: ({ run, haveServersTalked }) =>
-    haveServersTalked && run.pacing.accesses.hasWrites && runsClientCode(run.scenario),
+    haveServersTalked && run.pacing.accesses.hasWrites && run.kind.runsClientCode,
   *play(attacker) {
     const { clients, faults, random, replicas, unitUs } = attacker;
     const leader = attacker.leader();

@@ -4,7 +4,6 @@
  */
 
 import type { CensusActivity } from '../../../run/settings/census.ts';
-import { runsClientCode } from '../../../scenario/cluster.ts';
 import type { Coroutine } from '../attacks/waits.ts';
 import {
   callsOfVictim,
@@ -105,7 +104,7 @@ const moves: readonly RoundMove[] = [
     *play(session, { pair, victim }) {
       const { attacker, readers, longestUs } = session;
       const { client } = readers.at(-1)!;
-      if (pair.step.type !== 'idle' || victim === client || !runsClientCode(attacker.run.scenario)) return;
+      if (pair.step.type !== 'idle' || victim === client || !attacker.run.kind.runsClientCode) return;
       const closing = attacker.faults.tell(client, 'close');
       if (closing === undefined) return;
       yield { us: longestUs, until: () => closing.tookEffect() };

@@ -3,8 +3,8 @@
 import { maxBy } from '../../../../check/collections.ts';
 import type { Census, DistinctStep } from '../../../run/settings/census.ts';
 import { isOfOperator } from '../../../run/settings/census.ts';
-import { callsFunctions, runsClientCode } from '../../../scenario/cluster.ts';
 import { serverCount } from '../../../scenario/hosts.ts';
+import { systemKindOf } from '../../../scenario/kind.ts';
 import type { Scenario } from '../../../scenario/scenario.ts';
 import { allowsFault } from '../../../world/faults/permissions.ts';
 import { withSlowDisks } from '../attacks/strategy.ts';
@@ -35,7 +35,8 @@ function victimsOf({ fault: { target }, step: { actor, receiver = '' } }: Pair):
 export function clientActionsIn(given: Scenario): string[] {
   const { assumes = {}, without = [] } = given;
   // A client that calls functions inside the servers has nothing of its own to close.
-  const mayClose = !assumes.clientsStayUp && (runsClientCode(given) || !callsFunctions(given));
+  const mayClose =
+    !assumes.clientsStayUp && (systemKindOf(given).runsClientCode || !systemKindOf(given).callsFunctions);
   const actions = [...(assumes.sequentialClients ? [] : ['cancel']), ...(mayClose ? ['close'] : [])];
   const isListed = allowsFault(given.nemesis!, 'client');
   if (without.includes('client')) return [];
@@ -56,7 +57,7 @@ function isAllowed(pair: Pair, given: Scenario): boolean {
   // A client may exit after a failed sync, which would end the sweep.
   if (pair.fault === failedSync) return false;
   // A client that runs no code of the system only stands for a user.
-  return runsClientCode(given) && !(needs[0] === 'kill' && given.assumes?.clientsStayUp);
+  return systemKindOf(given).runsClientCode && !(needs[0] === 'kill' && given.assumes?.clientsStayUp);
 }
 
 /** All pairs that the scenario allows, except those that end a run. */

@@ -14,7 +14,7 @@ export function* catchUpFromFarBehind(
   follower: Machine,
 ): Coroutine<Machine | undefined> {
   const { attacker, longUs, longestUs } = session;
-  const { faults, run, calibration } = attacker;
+  const { faults, run } = attacker;
   // After a partition, TCP would deliver the whole log after all.
   const absence = faults.kill(follower, 'keep') ?? faults.silence(follower);
   const others = attacker.besides(follower);
@@ -34,7 +34,7 @@ export function* catchUpFromFarBehind(
   yield* session.readEverywhere();
 
   session.takeNextKey();
-  const lostAfter = (first: Machine) => lostWith(attacker, first, calibration.census!.dispensable);
+  const lostAfter = (first: Machine) => lostWith(attacker, first, run.census!.dispensable);
   const candidates = others.filter((other) => !lostAfter(other).includes(follower));
   const leader = attacker.leader();
   const lost = candidates.find((other) => lostAfter(other).includes(leader)) ?? candidates[0]!;

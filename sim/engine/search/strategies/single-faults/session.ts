@@ -2,7 +2,6 @@
 import type { ReadOrWrite } from '../../../run/drivers/pacing.ts';
 import { type Calibration, knownTimeouts } from '../../../run/settings/calibration.ts';
 import type { SearchSubject } from '../../../run/strategy.ts';
-import { runsClientCode } from '../../../scenario/cluster.ts';
 import { progressCheck } from '../../../scenario/progress-bound.ts';
 import type { Scenario } from '../../../scenario/scenario.ts';
 import type { Machine } from '../../../world/machines/machine.ts';
@@ -86,13 +85,13 @@ export class RoundSession {
     [this.holdUs, this.withinUs, this.longUs, this.longestUs] = [holdUs, withinUs, longUs, longestUs];
 
     const servers = entryPoints.length > 0 ? entryPoints : replicas;
-    const count = Math.min(readersMax, Math.max(servers.length, runsClientCode(run.scenario) ? 2 : 1));
+    const count = Math.min(readersMax, Math.max(servers.length, run.kind.runsClientCode ? 2 : 1));
     const all = run.world.clientMachines.map((client, at) => ({
       client,
       server: servers[at % servers.length]!,
     }));
     this.readers = all.slice(0, count);
-    const hasBystanders = runsClientCode(run.scenario) && !isOfLocks(run.scenario) && all.length >= 2 * count;
+    const hasBystanders = run.kind.runsClientCode && !isOfLocks(run.scenario) && all.length >= 2 * count;
     this.bystanders = hasBystanders ? all.slice(count).slice(-bystanderCount) : [];
   }
 

@@ -4,12 +4,13 @@
  */
 
 import { hashText } from '../../../kernel/choices.ts';
+import type { Calibration } from '../../../run/settings/calibration.ts';
 import type { Census } from '../../../run/settings/census.ts';
 import { type ChosenSetting, createSetting, replacing, withSettings } from '../../../run/settings/chosen.ts';
 import { stopAfter } from '../../../run/settings/slow.ts';
-import type { SearchSubject, Strategy } from '../../../run/strategy.ts';
+import type { RunAside, SearchSubject, Strategy } from '../../../run/strategy.ts';
 import { merged } from '../../../scenario/changes.ts';
-import { callsFunctions, isCluster } from '../../../scenario/cluster.ts';
+import { systemKindOf } from '../../../scenario/kind.ts';
 import { holdsObjects } from '../../../scenario/machines/objects.ts';
 import { formatDuration, rounded } from '../../../scenario/notation/units.ts';
 import { fixedPaceOf, isOpen } from '../../../scenario/open.ts';
@@ -56,7 +57,7 @@ function withClientActions(given: Scenario, others: readonly ChosenSetting[]): C
 const clientsFor = (subject: SearchSubject): number => (isOfLocks(subject) ? 5 : 10);
 
 const appliesTo = (subject: SearchSubject): boolean =>
-  isCluster(subject) &&
+  systemKindOf(subject).isCluster &&
   subject.nemesis !== undefined &&
   fixedPaceOf(subject).length === 0 &&
   mayGoOn(subject);
@@ -69,28 +70,12 @@ export const singleFaults: Strategy = {
   hasSingleFault: true,
   // It waits for the first write by itself.
   skipsWarmUp: true,
-  async takeCensus(scenario, calibration, runAside) {
-    let census: Census = { steps: [], entryPoints: [], drawsKeys: false, dispensable: 0 };
-    if (!appliesTo(scenario) || calibration.start === undefined) return census;
-    const laboratory = merged(
-      laboratoryFor({ ...scenario, study: calibration.study }, 2 * unitUsOf(calibration)),
-      {
-        workload: { ...(isOpen(scenario, 'workload.keys') && { keys: keysMax }) },
-      },
-    );
-    const note = (found: Partial<Census>) => {
-      census = { ...census, ...found };
-    };
-    await runAside(
-      laboratory,
-      seedFor((attacker) => takeCensus(attacker, roundFor(scenario), scenario, note), calibration),
-    );
-    return census;
-  },
-  settings({ given, scenario, choices, calibration }) {
-    if (!calibration?.census?.steps.length) return [];
+  needsCensus: true,
+  settings(drawn) {
+    const { given, scenario, calibration, census } = drawn;
+    if (calibration === undefined || !census?.steps.length) return [];
     const timeoutUs = rounded(2 * unitUsOf(calibration));
-    const [clients, keys] = [clientsFor(given), calibration.census.drawsKeys ? keysMax : 2];
+    const [clients, keys] = [clientsFor(given), census.drawsKeys ? keysMax : 2];
     const { longUs, longestUs } = waitsOf(scenario, calibration);
     // The rounds end their faults before this bound. The time that the system gets to recover follows from it.
     const lasts = {
@@ -109,16 +94,15 @@ export const singleFaults: Strategy = {
       createSetting('workload.clients', clients, { workload: { clients } }),
       createSetting('workload.keys', keys, { workload: { keys } }),
       ...(isOfLocks(given) ? [] : [timeout]),
-      ...crashes.settings!({ given, scenario, choices, calibration }),
+      ...crashes.settings!(drawn),
       ...includingClients(scenario),
       ...withClientActions(given, withSlowDisks(given)),
     ];
   },
   install(run) {
-    const { nemesis, phases, pacing, calibration, world, given, seed } = run;
+    const { nemesis, phases, pacing, calibration, census, world, given, seed } = run;
     if (nemesis === undefined) return;
-    if (!calibration?.census?.steps.length) return nemesis.start();
-    const { census } = calibration;
+    if (calibration === undefined || !census?.steps.length) return nemesis.start();
     const attacker = new Attacker(run, nemesis, calibration);
     const replicas = [...Object.values(replicaRoles), ...attacker.replicas.map(({ id }) => id)];
     const parts = partsOf(census, given, (role) => replicas.includes(role));
@@ -144,7 +128,7 @@ export const singleFaults: Strategy = {
 
 /** Whether only the user's functions keep the phase from cancelling calls. */
 const lacksCancellation = ({ steps }: Census, given: Scenario): boolean =>
-  callsFunctions(given) &&
+  systemKindOf(given).callsFunctions &&
   !holdsObjects(given.machines) &&
   given.workload.options.expires !== false &&
   clientActionsIn(given).includes('cancel') &&
@@ -173,4 +157,28 @@ function* playPart(
   session.takeNextKey();
   phases.safetyEndUsMin = 0;
   phases.endSafetyAt(world.nowUs + 2);
+}
+
+/** Lists the steps of a system in a run of its own. */
+export async function censusOf(
+  scenario: Scenario,
+  calibration: Calibration,
+  runAside: RunAside,
+): Promise<Census> {
+  let census: Census = { steps: [], entryPoints: [], drawsKeys: false, dispensable: 0 };
+  if (!appliesTo(scenario) || calibration.start === undefined) return census;
+  const laboratory = merged(
+    laboratoryFor({ ...scenario, study: calibration.study }, 2 * unitUsOf(calibration)),
+    {
+      workload: { ...(isOpen(scenario, 'workload.keys') && { keys: keysMax }) },
+    },
+  );
+  const note = (found: Partial<Census>) => {
+    census = { ...census, ...found };
+  };
+  await runAside(
+    laboratory,
+    seedFor((attacker) => takeCensus(attacker, roundFor(scenario), scenario, note), calibration),
+  );
+  return census;
 }

@@ -1,7 +1,6 @@
 /** The single faults. None of them knows anything about a product, a family of systems or a bug. */
 
 import type { DistinctStep } from '../../../run/settings/census.ts';
-import { callsFunctions, runsClientCode } from '../../../scenario/cluster.ts';
 import type { TurnPoint } from '../../../world/faults/context.ts';
 import type { Machine } from '../../../world/machines/machine.ts';
 import type { FaultKind } from '../../../world/spec.ts';
@@ -74,9 +73,9 @@ const lossForGood: SingleFault = {
   suits: isIdle,
   start({ attacker, actor }) {
     const { faults, run } = attacker;
-    const minority = lostWith(attacker, actor, attacker.calibration.census!.dispensable);
+    const minority = lostWith(attacker, actor, attacker.run.census!.dispensable);
     // A client that calls the functions of a frozen process would be frozen with it.
-    const mayFreeze = runsClientCode(run.scenario) || !callsFunctions(run.scenario);
+    const mayFreeze = run.kind.runsClientCode || !run.kind.callsFunctions;
     return (
       (mayFreeze ? faults.loseForGood(minority, 'pause') : undefined) ?? faults.loseForGood(minority, 'kill')
     );

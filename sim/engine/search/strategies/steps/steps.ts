@@ -5,7 +5,7 @@ import { createSetting } from '../../../run/settings/chosen.ts';
 import { stopAfter } from '../../../run/settings/slow.ts';
 import type { RunContext, SearchSubject, Strategy } from '../../../run/strategy.ts';
 import { writesOption } from '../../../scenario/catalogue/key-writes.ts';
-import { isCluster } from '../../../scenario/cluster.ts';
+import { systemKindOf } from '../../../scenario/kind.ts';
 import { formatDuration, rounded } from '../../../scenario/notation/units.ts';
 import { writeDistribution } from '../../../scenario/notation/write-values.ts';
 import { fixedPaceOf, isOpen, sparesDefault } from '../../../scenario/open.ts';
@@ -27,7 +27,7 @@ export const steps: Strategy = {
   name: 'steps',
   about: 'Clients act one at a time, and a write or a recovery is interrupted at one of its steps.',
   appliesTo: (subject) =>
-    isCluster(subject) &&
+    systemKindOf(subject).isCluster &&
     subject.nemesis !== undefined &&
     fixedPaceOf(subject).length === 0 &&
     // The strategy `leases` directs the clients of that workload.

@@ -1,6 +1,6 @@
 /** Which systems get the search for clusters. */
 import { expect, test } from 'vitest';
-import { callsFunctions, isCluster } from '../../../sim/engine/scenario/cluster.ts';
+import { systemKindOf } from '../../../sim/engine/scenario/kind.ts';
 import { programSchema } from '../../../sim/engine/scenario/machines/program.ts';
 import { type Machines, shortForm } from '../../../sim/engine/scenario/machines/spec.ts';
 
@@ -41,10 +41,10 @@ test.each<[string, boolean, Machines, { type: string; model?: string }]>([
   ['copies with one disk', false, { api: program(3, 'shared') }, http],
   ['copies that are compared with themselves', false, { api: program(3) }, { type: 'http', model: 'self' }],
 ])('%s: %s', (_, expected, machines, workload) => {
-  expect(isCluster({ machines, workload })).toBe(expected);
+  expect(systemKindOf({ machines, workload }).isCluster).toBe(expected);
 });
 
 test('the clients of a protocol use its library, even if there are programs beside it', () => {
   const machines = { n: program(3), kv: { kind: 'protocol', protocol: 'raft', options: {} } } as const;
-  expect(callsFunctions({ machines, workload: { type: 'kv' } })).toBe(false);
+  expect(systemKindOf({ machines, workload: { type: 'kv' } }).callsFunctions).toBe(false);
 });
