@@ -147,8 +147,9 @@ export class GeneratedScenarios {
       const count = seedsWhileShrinking[hasRandomFaults(scenario) ? 'randomFaults' : 'givenFaults'];
       for (const other of new Set([bestSeed, ...seedsBetween(number + 1, number + count - 1, scenario)])) {
         runs += 1;
-        const { violations } = (await runOne(simpler.loaded, { seed: other }, { pool: callingThread }))
-          .outcome;
+        const { violations } = (
+          await runOne(simpler.loaded, { type: 'run', seed: other }, { pool: callingThread })
+        ).outcome;
         if (!violations.some(({ check }) => check === outcome.violations[0]!.check)) continue;
         [best, bestSeed] = [simpler, other];
         return simpler.draws;

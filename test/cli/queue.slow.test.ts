@@ -97,7 +97,7 @@ describe.skipIf(!hasRedis)('a queue (skipped without redis-server)', { timeout: 
       await working;
     });
     const [onResult, onStopped] = [vi.fn(), vi.fn()];
-    const jobs = [{ seed: '1' }, { seed: '2' }];
+    const jobs = ['1', '2'].map((seed) => ({ type: 'run', seed }) as const);
     const batch = { jobs, workers: 1, signal: interruption.signal, onResult, onStopped };
     expect(await runner.run(loading.loaded, batch)).toBe('aborted');
     expect([onResult.mock.calls, onStopped.mock.calls]).toEqual([[[1, hang]], [[partial]]]);
@@ -128,7 +128,7 @@ describe.skipIf(!hasRedis)('a queue (skipped without redis-server)', { timeout: 
       });
       const runner = await QueueRunner.open(url, () => {});
       const end = await runner
-        .run(loading.loaded, { jobs: [{ seed: '1' }], workers: 1, onResult })
+        .run(loading.loaded, { jobs: [{ type: 'run', seed: '1' } as const], workers: 1, onResult })
         .catch((error: Error) => error.message);
       redis('config', 'set', 'maxmemory', '0');
       runner.close();

@@ -160,7 +160,7 @@ async function completed(
 ): Promise<Scenario> {
   let scenario = withEvidenceOf(loaded.catalogue, loaded.scenario, violation);
   const run = async (purpose: string, settings: RunSettings) => {
-    const job = { seed: scenario.seeds[0]!, settings };
+    const job = { type: 'run', seed: scenario.seeds[0]!, settings } as const;
     return (await whileDoing(purpose, terminal, () => runOne({ ...loaded, scenario }, job, { pool })))
       .outcome;
   };

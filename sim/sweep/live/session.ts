@@ -77,7 +77,7 @@ export class LiveSession {
     checkNames(actions, knownNamesOf(base, this.#loaded));
     const plan = changedByHand(base, actions);
     while (!signal.aborted) {
-      const job = { seed: variant.seed, live: { plan, untilUs, known, spareId: randomUUID() } };
+      const job = { type: 'live', seed: variant.seed, plan, untilUs, known, spareId: randomUUID() } as const;
       const { outcome, live } = await runOne(this.#loaded, job, { pool: this.#pool }, false);
       if (live !== undefined) return reply({ run: this.#pageRun(plan, outcome, live), from: live.from });
       if (outcome.isAborted) return reply({ error: abortText(outcome) });

@@ -158,7 +158,7 @@ async function repeat(
 
 async function record(loaded: Loaded, seed: string, options: Examination): Promise<Outcome | undefined> {
   const line = options.listener?.recording?.(loaded, seed);
-  const job = { seed, settings: { record: 'full' } } as const;
+  const job = { type: 'run', seed, settings: { record: 'full' } } as const;
   return (await runUntil(options.signal, loaded, job, options).finally(() => line?.stop()))?.outcome;
 }
 
@@ -177,7 +177,7 @@ async function runScript(
   const result = await runUntil(
     ending,
     loaded,
-    { seed, settings: { record: 'full', isAlone: true } },
+    { type: 'run', seed, settings: { record: 'full', isAlone: true } },
     options,
   );
   return result && amended(result.outcome, violationEntries([found!]), loaded.scenario);

@@ -36,47 +36,81 @@ export interface Measurement {
 }
 
 /** Measures parts of a profile, and results in a `Measurement`. Without any parts, it only has its worker load the programs. */
-export interface MeasuringJob extends Pick<Job, 'coverage' | 'findsCode' | 'measurement'> {
-  readonly measures: readonly ProfilePart[];
+export interface MeasuringJob extends Pick<JobBase, 'coverage' | 'findsCode' | 'measurement'> {
+  readonly type: 'measure';
+  readonly parts: readonly ProfilePart[];
 }
 
-export interface Job {
+/** A task about one seed. `perform.ts` has a case for each type, and `live-job.ts` the one for live runs. */
+export type Job = RunJob | RepeatJob | RepliesJob | OrdersJob | InspectionJob | ShrinkJob | LiveStepJob;
+
+interface JobBase {
   readonly seed: string;
+  /** What has been measured so far. */
+  readonly measurement?: Measurement | undefined;
   /** The index of the planted bug that is active. */
   readonly mutant?: number;
   /** Also measure what the runs of this seed exercise, or only which lines, which takes no further runs. All jobs of a worker must agree. */
   readonly coverage?: 'all' | 'lines';
   /** Also report functions that were never called before. Not together with `coverage`. */
   readonly findsCode?: true;
-  /** Also record what the services answer. */
-  readonly recordsReplies?: true;
-  /** Record the run, but only report how its messages have arrived. */
-  readonly countsOrders?: true;
-  /** Perform the trial before a sweep, and let a plug-in look inside its programs. See `SweepPlugin.inspectionsFor`. */
-  readonly inspection?: object;
+}
+
+export interface RunJob extends JobBase {
+  readonly type: 'run';
   readonly settings?: RunSettings;
   /** Run the seed again, at once or after another seed, and compare. The latter takes longer, and finds more. */
   readonly twice?: 'at once' | 'after another';
-  /** The fingerprint of an earlier run of the seed. Run it again, and compare. */
-  readonly repeats?: string;
-  /** What has been measured so far. */
-  readonly measurement?: Measurement | undefined;
-  /** Take a live run further. All jobs of one run must go to the same worker. */
-  readonly live?: LiveJob;
-  /** Shrink the failure of this seed. */
-  readonly shrink?: {
-    readonly budget: Partial<ShrinkBudget>;
-    /** The violation to shrink. Default: the first. */
-    readonly focus?: Violation | undefined;
-    /** The memory of a `SharedShrinkProgress`. */
-    readonly memory: SharedArrayBuffer;
-    /** The channel on which `Gains` listens. */
-    readonly channelName: string;
-    /** The search ends once the failure has one of these causes. */
-    readonly knownCauses: readonly Cause[];
-    /** The numbers of the runs to leave out, because they hung in an earlier search. */
-    readonly abortedRuns: readonly number[];
-  };
+}
+
+/** Runs a seed that has run before, and compares. */
+export interface RepeatJob extends JobBase {
+  readonly type: 'repeat';
+  readonly settings?: RunSettings;
+  readonly fingerprint: string;
+}
+
+/** Records what the services answer. */
+interface RepliesJob extends JobBase {
+  readonly type: 'replies';
+}
+
+/** Records the run, but only reports how its messages have arrived. */
+interface OrdersJob extends JobBase {
+  readonly type: 'orders';
+}
+
+/** Performs the trial before a sweep, and lets a plug-in look inside its programs. See `SweepPlugin.inspectionsFor`. */
+interface InspectionJob extends JobBase {
+  readonly type: 'inspection';
+  readonly request: object;
+}
+
+/** Shrinks the failure of the seed. */
+export interface ShrinkJob extends JobBase {
+  readonly type: 'shrink';
+  readonly budget: Partial<ShrinkBudget>;
+  /** The violation to shrink. Default: the first. */
+  readonly focus?: Violation | undefined;
+  /** The memory of a `SharedShrinkProgress`. */
+  readonly memory: SharedArrayBuffer;
+  /** The channel on which `Gains` listens. */
+  readonly channelName: string;
+  /** The search ends once the failure has one of these causes. */
+  readonly knownCauses: readonly Cause[];
+  /** The numbers of the runs to leave out, because they hung in an earlier search. */
+  readonly abortedRuns: readonly number[];
+}
+
+/** Takes a live run further. All jobs of one run must go to the same worker. */
+interface LiveStepJob extends JobBase, LiveJob {
+  readonly type: 'live';
+}
+
+/** The settings of a job's runs. */
+export function settingsOf(job: Job): RunSettings {
+  if (job.type === 'inspection') return { isTrial: true };
+  return ('settings' in job && job.settings) || {};
 }
 
 export interface JobResult {
@@ -90,7 +124,7 @@ export interface JobResult {
   readonly filesByRun?: FilesByRun;
   readonly live?: LiveView;
   readonly replies?: Transcripts;
-  /** What the job's `inspection` has found. */
+  /** What an inspection has found. */
   readonly found?: object;
   /** How the second run differed from the first. */
   readonly difference?: Difference;

@@ -35,7 +35,7 @@ export function work(
   context: JobContext,
 ): Promise<JobResult | Measurement> {
   if (job.findsCode) firstCalls ??= new FirstCalls();
-  return 'measures' in job ? measure(plugins, job, context) : perform(plugins, job, context);
+  return job.type === 'measure' ? measure(plugins, job, context) : perform(plugins, job, context);
 }
 
 async function measure(plugins: Plugins, job: MeasuringJob, context: JobContext): Promise<Measurement> {
@@ -46,7 +46,7 @@ async function measure(plugins: Plugins, job: MeasuringJob, context: JobContext)
 }
 
 async function perform(plugins: Plugins, job: Job, context: JobContext): Promise<JobResult> {
-  if (job.live === undefined) await liveSlot.clear();
+  if (job.type !== 'live') await liveSlot.clear();
   if (++jobs === longSweepJobs) tuneCollector();
   const { executed, programs } = context.shared as Shared;
   // Checks and models remain in the instance that is created first, and must have no bugs.
@@ -58,7 +58,7 @@ async function perform(plugins: Plugins, job: Job, context: JobContext): Promise
       return mutant === job.mutant;
     });
   }
-  if (job.live !== undefined) return liveSlot.perform(job.seed, job.live, catalogue, context.heartbeat);
+  if (job.type === 'live') return liveSlot.perform(job.seed, job, catalogue, context.heartbeat);
   const isRepeated = job.coverage === 'all' && !methodOf({ scenario, catalogue }).isShare(job.seed);
   const { profile } = job.measurement ?? {};
   const measured =

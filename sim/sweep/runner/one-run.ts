@@ -20,6 +20,7 @@ export async function runFully(loaded: Loaded, seed: string, options: FullRunOpt
 
 export function recordingJob(seed: string, { replay, untilUs, outlastsInvariants }: FullRunOptions): Job {
   return {
+    type: 'run',
     seed,
     settings: {
       record: 'full',

@@ -6,12 +6,14 @@ import {
   type Catalogue,
   type Outcome,
   type RunOptions,
+  type RunSettings,
   type Scenario,
   shrink,
   type Tap,
   withoutRecord,
 } from '../../engine/index.ts';
 import type { Heartbeat } from '../../engine/kernel/heartbeat.ts';
+import { invariant } from '../../engine/kernel/invariant.ts';
 import { causeOf, focusedOn } from '../../engine/run/judging/causes.ts';
 import { planOf } from '../../engine/run/plan.ts';
 import { missingParts } from '../../engine/run/profile/profile.ts';
@@ -28,8 +30,17 @@ import type { Loaded } from '../load/load.ts';
 import { abortedOutcome } from './aborted.ts';
 import { runTwice } from './difference.ts';
 import { postGain } from './gains.ts';
-import type { Job, JobResult, JobRunner, Measurement, MeasuringJob } from './job-data.ts';
-import { SharedShrinkProgress } from './job-data.ts';
+import type {
+  Job,
+  JobResult,
+  JobRunner,
+  Measurement,
+  MeasuringJob,
+  RepeatJob,
+  RunJob,
+  ShrinkJob,
+} from './job-data.ts';
+import { SharedShrinkProgress, settingsOf } from './job-data.ts';
 import { sweepPluginsOf } from './plugin.ts';
 import { Profiler } from './profiler.ts';
 import { RunMemory } from './run-memory.ts';
@@ -43,18 +54,26 @@ interface Program extends Pick<Loaded, 'hooks'> {
 
 const memories = new WeakMap<Catalogue, RunMemory>();
 
-export async function performJob(job: Job, program: Program, heartbeat?: Heartbeat): Promise<JobResult> {
+/** A live run goes on between its jobs, so only a worker can hold it. */
+type FiniteJob = Exclude<Job, { type: 'live' }>;
+
+export async function performJob(
+  job: FiniteJob,
+  program: Program,
+  heartbeat?: Heartbeat,
+): Promise<JobResult> {
   const runs = new JobRuns(job, program, heartbeat);
-  return runs.withFiles(await resultOf(job, program, runs, heartbeat));
+  clearActivity(program, heartbeat);
+  return runs.withFiles(await resultOf(job, program, runs));
 }
 
 export async function performMeasuring(
-  { measures, measurement }: MeasuringJob,
+  { parts, measurement }: Pick<MeasuringJob, 'parts' | 'measurement'>,
   program: Program,
   heartbeat?: Heartbeat,
 ): Promise<Measurement> {
   const { scenario, catalogue, hooks, realTime } = program;
-  const request = { parts: measures, known: measurement?.profile };
+  const request = { parts, known: measurement?.profile };
   clearActivity(program, heartbeat);
   const [profile, log] = await collectingReads(() => {
     inheritReads(measurement?.filesRead);
@@ -71,29 +90,59 @@ function clearActivity({ scenario }: Program, heartbeat: Heartbeat | undefined):
   if (heartbeat !== undefined && runsProcesses(scenario.machines)) heartbeat.activity = '';
 }
 
-async function resultOf(
-  job: Job,
+async function resultOf(job: FiniteJob, program: Program, runs: JobRuns): Promise<JobResult> {
+  const { scenario, catalogue, realTime } = program;
+  const { seed } = job;
+  switch (job.type) {
+    case 'run':
+      return runJob(job, program, runs);
+    case 'repeat':
+      return repeatJob(job, program, runs);
+    case 'shrink':
+      return realTime === undefined
+        ? shrinkJob(job, program, runs)
+        : runJob({ type: 'run', seed }, program, runs);
+    case 'replies': {
+      const { outcome, replies = {} } = await runs.recorded();
+      return { outcome: withoutRecord(outcome), replies };
+    }
+    case 'orders': {
+      const { record, ...outcome } = await runs.simulate(scenario, seed, () => ({ record: 'full' }));
+      return {
+        outcome,
+        ...(record && outcome.verdict === 'passed' && { orderCounts: orderCountsIn(record) }),
+      };
+    }
+    case 'inspection': {
+      const { inspection, found } = await sweepPluginsOf(catalogue)[0]!.inspect(job.request);
+      return {
+        outcome: await runs.simulate(scenario, seed, () => ({ ...settingsOf(job), inspection })),
+        found,
+      };
+    }
+  }
+}
+
+async function repeatJob(
+  { seed, settings, fingerprint }: RepeatJob,
+  { scenario }: Program,
+  runs: JobRuns,
+): Promise<JobResult> {
+  const run = (tap?: () => Tap) =>
+    runs.simulate(scenario, seed, () => ({ ...settings, record: 'lean', ...(tap && { tap: tap() }) }));
+  const outcome = await run();
+  if (outcome.fingerprint === fingerprint) return { outcome };
+  // Two further runs may show where the difference begins.
+  const { difference } = await runTwice(run);
+  return { outcome, difference: difference ?? { fingerprints: [fingerprint, outcome.fingerprint] } };
+}
+
+async function runJob(
+  { seed, settings, twice }: RunJob,
   program: Program,
   runs: JobRuns,
-  heartbeat?: Heartbeat,
 ): Promise<JobResult> {
   const { scenario, catalogue, realTime } = program;
-  const { seed, settings, twice } = job;
-  clearActivity(program, heartbeat);
-  if (job.recordsReplies) {
-    const { outcome, replies = {} } = await runs.recorded();
-    return { outcome: withoutRecord(outcome), replies };
-  }
-  if (job.countsOrders) {
-    const { record, ...outcome } = await runs.simulate(scenario, seed, () => ({ record: 'full' }));
-    return { outcome, ...(record && outcome.verdict === 'passed' && { orderCounts: orderCountsIn(record) }) };
-  }
-  if (job.inspection !== undefined) {
-    const { inspection, found } = await sweepPluginsOf(program.catalogue)[0]!.inspect(job.inspection);
-    return { outcome: await runs.simulate(scenario, seed, () => ({ ...settings, inspection })), found };
-  }
-  if (job.shrink !== undefined && realTime === undefined) return shrinkJob(job.shrink, program, runs);
-
   const run = (runSeed: string, record: 'lean' | 'full', tap?: () => Tap) =>
     runs.simulate(scenario, runSeed, () => ({ ...settings, record, ...(tap && { tap: tap() }) }));
   const record = settings?.record ?? 'lean';
@@ -108,13 +157,6 @@ async function resultOf(
     // No failure can be repeated, so each is recorded at once.
     const outcome = await run(seed, 'full');
     return { outcome: outcome.verdict === 'failed' ? outcome : asAsked(outcome) };
-  }
-  if (job.repeats !== undefined) {
-    const outcome = await run(seed, 'lean');
-    if (outcome.fingerprint === job.repeats) return { outcome };
-    // Two further runs may show where the difference begins.
-    const { difference } = await runTwice((tap) => run(seed, 'lean', tap));
-    return { outcome, difference: difference ?? { fingerprints: [job.repeats, outcome.fingerprint] } };
   }
   if (twice !== undefined) {
     // A failure will be needed with everything recorded, so its second run serves both purposes.
@@ -132,7 +174,7 @@ async function resultOf(
 }
 
 async function shrinkJob(
-  { budget, focus, memory, channelName, knownCauses, abortedRuns }: NonNullable<Job['shrink']>,
+  { budget, focus, memory, channelName, knownCauses, abortedRuns }: ShrinkJob,
   { scenario, catalogue }: Program,
   runs: JobRuns,
 ): Promise<JobResult> {
@@ -195,17 +237,17 @@ class JobRuns {
   /** Whether the failure of this job is worth remembering, and follows from its scenario and its seed alone. */
   get areRemembered(): boolean {
     const { scenario } = this.#program;
-    const isPlain = Object.keys(this.#job.settings ?? {}).every(
-      (key) => key === 'record' || key === 'observe',
-    );
+    const isPlain = Object.keys(settingsOf(this.#job)).every((key) => key === 'record' || key === 'observe');
     return isPlain && runsProcesses(scenario.machines);
   }
 
   /** For a job that only wants the record of a script, and no verdict: the run that has confirmed it, if this thread has performed that. */
   get knownFailure(): Outcome | undefined {
-    const { seed, settings: { isAlone, record, ...others } = {} } = this.#job;
+    const { isAlone, record, ...others } = settingsOf(this.#job);
     const isOnlyRecorded = isAlone && record === 'full' && Object.keys(others).length === 0;
-    return isOnlyRecorded ? this.#memory.failureOf(this.#program.scenario, seed)?.outcome : undefined;
+    return isOnlyRecorded
+      ? this.#memory.failureOf(this.#program.scenario, this.#job.seed)?.outcome
+      : undefined;
   }
 
   readonly #remember: RunOptions['remember'] = async (scenario, seed, run) => {
@@ -223,14 +265,13 @@ class JobRuns {
 
   /** Like `recorded`, but always performs the run, and observes what the job asks for. */
   async recordedAnew(): Promise<JobResult> {
-    const { seed, settings } = this.#job;
-    const result = await this.#record(settings);
+    const result = await this.#record(settingsOf(this.#job));
     const { observed: _, ...outcome } = result.outcome;
-    this.#memory.keep(this.#program.scenario, seed, { ...result, outcome });
+    this.#memory.keep(this.#program.scenario, this.#job.seed, { ...result, outcome });
     return result;
   }
 
-  async #record(settings?: Job['settings']): Promise<JobResult> {
+  async #record(settings?: RunSettings): Promise<JobResult> {
     const [outcome, replies] = await collectingReplies(() =>
       this.simulate(this.#program.scenario, this.#job.seed, () => ({ ...settings, record: 'full' })),
     );
@@ -254,11 +295,11 @@ class JobRuns {
   async #measurementFor(scenario: Scenario, seed: string): Promise<Measurement | undefined> {
     const program = this.#program;
     if (scenario !== program.scenario) return undefined;
-    const measures = partsFor(scenario, seed, program.catalogue, this.#job.settings);
+    const parts = partsFor(scenario, seed, program.catalogue, settingsOf(this.#job));
     const measurement = this.#measurement;
-    if (missingParts(measurement?.profile, measures).length > 0)
-      this.#measurement = await performMeasuring({ measures, measurement }, program, this.#heartbeat);
-    return measures.length === 0 ? undefined : this.#measurement;
+    if (missingParts(measurement?.profile, parts).length > 0)
+      this.#measurement = await performMeasuring({ parts, measurement }, program, this.#heartbeat);
+    return parts.length === 0 ? undefined : this.#measurement;
   }
 }
 
@@ -270,6 +311,7 @@ export const callingThread: JobRunner = new Profiler({
   async run(loaded, { jobs, onResult, signal }) {
     for (const [index, job] of jobs.entries()) {
       if (signal?.aborted) return 'aborted';
+      invariant(job.type !== 'live', 'live runs are held by workers');
       onResult(index, await performJob(job, loaded).catch((error) => hungResult(error, loaded)(job.seed)));
     }
     return 'finished';

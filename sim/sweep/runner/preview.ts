@@ -38,7 +38,7 @@ export class FailurePreview {
   whileSweeping(failed: Outcome, { watchdogMs }: OneRunOptions): CallOff {
     const loaded = this.#loaded;
     if (failed.isAborted || methodOf(loaded).scriptFor(failed) !== undefined) return async () => {};
-    const job = { seed: failed.seed, settings: { record: 'full' } } as const;
+    const job = { type: 'run', seed: failed.seed, settings: { record: 'full' } } as const;
     return this.#after(timeoutMs, async (signal) => {
       const { outcome } = (await runUntil(signal, loaded, job, { watchdogMs })) ?? {};
       return outcome?.fingerprint === failed.fingerprint

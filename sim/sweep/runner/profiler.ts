@@ -4,6 +4,7 @@ import type { Scenario } from '../../engine/scenario/scenario.ts';
 import { partsFor } from '../../engine/search/profile/needs.ts';
 import type { Loaded } from '../load/load.ts';
 import type { Job, JobBatch, JobResult, JobRunner, Measurement, MeasuringJob } from './job-data.ts';
+import { settingsOf } from './job-data.ts';
 import { withKnownResults } from './known-results.ts';
 
 /** A place where jobs run. */
@@ -21,7 +22,7 @@ export type MeasuringEnd =
 
 /** A mutant is another program, and a replay without servers also needs their replies to the runs that measure. */
 const sharesProfile = (job: Job): boolean =>
-  job.mutant === undefined && job.live === undefined && !job.recordsReplies;
+  job.mutant === undefined && job.type !== 'live' && job.type !== 'replies';
 
 export class Profiler implements JobRunner {
   readonly #workplace: Workplace;
@@ -38,14 +39,20 @@ export class Profiler implements JobRunner {
   async run(loaded: Loaded, batch: JobBatch): Promise<'finished' | 'aborted'> {
     const { scenario, catalogue } = loaded;
     const needs = batch.jobs.map((job): ProfilePart[] =>
-      sharesProfile(job) ? partsFor(scenario, job.seed, catalogue, job.settings) : [],
+      sharesProfile(job) ? partsFor(scenario, job.seed, catalogue, settingsOf(job)) : [],
     );
     const known = this.#known.get(scenario);
     let measurement = known?.catalogue === catalogue ? known.measurement : undefined;
     const first = batch.jobs.find((_, index) => missingParts(measurement?.profile, needs[index]!).length > 0);
     if (first !== undefined) {
       const { coverage, findsCode } = first;
-      const job = { measures: [...new Set(needs.flat())], measurement, coverage, findsCode };
+      const job = {
+        type: 'measure',
+        parts: [...new Set(needs.flat())],
+        measurement,
+        coverage,
+        findsCode,
+      } as const;
       const end = await this.#workplace.measure(loaded, job, batch);
       if (end.type === 'stopped') return 'aborted';
       // The trouble may have been a passing one, so the other jobs try for themselves.

@@ -28,7 +28,7 @@ export async function withRareOrders(
   const count = async (seed: string) =>
     isStopped()
       ? undefined
-      : runUntil(signal, loaded, { seed, countsOrders: true }, { pool }).catch(() => undefined);
+      : runUntil(signal, loaded, { type: 'orders', seed }, { pool }).catch(() => undefined);
   const rareOrders = await rareOrdersIn(record, count, {
     ...budget,
     furtherEvents: shrinkEvents / eventCost,

@@ -26,12 +26,9 @@ export async function withReplies(
     : [{ scenario: loaded.scenario, seed: finding.outcome.seed, outcome: finding.outcome }];
   const recorded: Transcripts[] = [];
   for (const { scenario, seed, outcome } of finding.shrunk ? [...runs, finding.shrunk] : runs) {
-    const result = await runUntil(
-      signal,
-      { ...loaded, scenario },
-      { seed, recordsReplies: true },
-      options,
-    ).catch(() => undefined);
+    const result = await runUntil(signal, { ...loaded, scenario }, { type: 'replies', seed }, options).catch(
+      () => undefined,
+    );
     if (result?.outcome.fingerprint === outcome.fingerprint) recorded.push(result.replies ?? {});
   }
   return Object.fromEntries(

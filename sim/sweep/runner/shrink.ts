@@ -130,9 +130,15 @@ class Search {
     const [{ memory }, { channelName }] = [this.#progress, this.#gains];
     const abortedRuns: number[] = [];
     const job = {
+      type: 'shrink',
       seed: this.#seed,
-      shrink: { budget, focus, memory, channelName, knownCauses, abortedRuns },
-    };
+      budget,
+      focus,
+      memory,
+      channelName,
+      knownCauses,
+      abortedRuns,
+    } as const;
     for (;;) {
       const result = await runUntil(this.#abandonment.signal, this.#loaded, job, this.#options);
       const run = this.#progress.read().runs;
@@ -145,7 +151,7 @@ class Search {
   /** Whether the shrunk run is the same twice. Usually, the search has both tried and recorded it, so that it need not run again. */
   async #repeats({ scenario, seed, outcome: { fingerprint } }: Shrunk): Promise<boolean> {
     if (this.#gains.latest?.outcome.fingerprint === fingerprint) return true;
-    const job = { seed, settings: { record: 'full' } } as const;
+    const job = { type: 'run', seed, settings: { record: 'full' } } as const;
     const again = await runUntil(this.#abandonment.signal, { ...this.#loaded, scenario }, job, this.#options);
     return again === undefined || again.outcome.fingerprint === fingerprint;
   }

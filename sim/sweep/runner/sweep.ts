@@ -17,7 +17,7 @@ import { median } from '../../engine/search/statistics.ts';
 import { hasLostDatabase } from '../../engine/verdict/reason.ts';
 import type { Loaded } from '../load/load.ts';
 import { FailuresInOrder } from './failures-in-order.ts';
-import type { Job, JobResult } from './job-data.ts';
+import type { Job, JobResult, RunJob } from './job-data.ts';
 import { withKnownResults } from './known-results.ts';
 import { type OneRunOptions, runUntil } from './one-run.ts';
 import { SpillFile } from './spill-file.ts';
@@ -139,8 +139,8 @@ async function runSeeds(
     for (const { outcome } of failedAgain) options.onOutcome?.(outcome);
     return { results: failedAgain };
   }
-  const resultOf = (_: Loaded, { seed, twice }: Job) =>
-    twice === undefined ? saved.find(({ outcome }) => outcome.seed === seed) : undefined;
+  const resultOf = (_: Loaded, job: Job) =>
+    job.type === 'run' && !job.twice ? saved.find(({ outcome }) => outcome.seed === job.seed) : undefined;
   const remembering = saved.length === 0 ? runner : withKnownResults(runner, { resultOf });
   const swept = await runBatches(loaded, options, remembering, ending);
   const isMissed = ({ outcome }: JobResult) =>
@@ -201,7 +201,8 @@ async function withShortRunRepeated(
   const short =
     whole.find(({ outcome }) => outcome.verdict === 'passed') ?? (options.bail ? undefined : whole[0]);
   if (short === undefined) return results;
-  const job = { ...jobOf(short.outcome.seed, false, options), repeats: short.outcome.fingerprint };
+  const { seed, fingerprint } = short.outcome;
+  const job: Job = { ...jobOf(seed, false, options), type: 'repeat', fingerprint };
   const { difference } = (await runUntil(options.signal, loaded, job, { ...options, pool }, false)) ?? {};
   return results.map((result) => (result === short && difference ? { ...result, difference } : result));
 }
@@ -292,11 +293,12 @@ const overlongMsMin = 8000;
 const isOverlongRun = (wallMs: number, finished: readonly Outcome[]): boolean =>
   wallMs > Math.max(overlongMsMin, 10 * median(finished.map((outcome) => outcome.wallMs)));
 
-function jobOf(seed: string, isFirst: boolean, options: JobOptions): Job {
+function jobOf(seed: string, isFirst: boolean, options: JobOptions): RunJob {
   const settings: RunSettings | undefined = options.branches
     ? { ...options.settings, observe: 'near-misses' }
     : options.settings;
   return {
+    type: 'run',
     seed,
     ...(settings && { settings }),
     ...(options.checkDeterminism

@@ -37,13 +37,15 @@ export async function tryWorkload(
   const isOwn = soleProtocol(scenario.machines) !== undefined && !isBuiltIn(scenario, catalogue);
   if (uses !== undefined && isOwn && !loaded.isRealTime) await tryClient(loaded, options);
   if (tryOut === undefined) return undefined;
-  const job: Job = { seed: 'trial', settings: { isTrial: true } };
+  const seed = 'trial';
   const inspections = sweepPluginsOf(loaded.catalogue).flatMap((plugin) => plugin.inspectionsFor(loaded));
+  const jobs: Job[] =
+    inspections.length === 0
+      ? [{ type: 'run', seed, settings: { isTrial: true } }]
+      : inspections.map((request) => ({ type: 'inspection', seed, request }));
   let result: JobResult | undefined;
-  for (const each of inspections.length === 0
-    ? [job]
-    : inspections.map((inspection) => ({ ...job, inspection })))
-    if (result?.found === undefined) result = await runUntil(signal, loaded, each, options);
+  for (const job of jobs)
+    if (result?.found === undefined) result = await runUntil(signal, loaded, job, options);
   const { outcome, found = inspections.length === 0 ? undefined : {} } = result ?? {};
   if (outcome === undefined) return undefined;
   for (const reason of outcome.reasons) {
@@ -73,7 +75,7 @@ const connectedUs = 100_000;
  * @throws ModuleError the client library lacks something that the workload needs
  */
 async function tryClient(loaded: Loaded, options: OneRunOptions): Promise<void> {
-  const job = { seed: faultFreeSeed, settings: { untilUs: connectedUs } };
+  const job: Job = { type: 'run', seed: faultFreeSeed, settings: { untilUs: connectedUs } };
   const { outcome } = await runOne(loaded, job, options, false);
   const missing = outcome.reasons.find((reason) => reason.type === 'missing-method');
   if (missing === undefined) return;

@@ -68,7 +68,7 @@ export class WorkerPool implements JobRunner {
     let end: MeasuringEnd = { type: 'stopped' };
     const workers = await this.#workersFor(loaded);
     const how = await workers.run<MeasuringJob, Measurement | undefined>({
-      jobs: [job, ...Array.from({ length: count - 1 }, () => ({ ...job, measures: [] }))],
+      jobs: [job, ...Array.from({ length: count - 1 }, () => ({ ...job, parts: [] }))],
       workers: count,
       shared: this.#shared,
       watchdogMs,

@@ -27,7 +27,7 @@ export async function suspectsOf(
         set: [`options.bug=${name.slice(`bench-${protocol}-`.length)}`],
       }));
   if (!loading.ok) throw new Error(`${name}: ${loading.problems[0]!.message}`);
-  const count = (seed: string) => performJob({ seed, countsOrders: true }, loading.loaded);
+  const count = (seed: string) => performJob({ type: 'orders', seed }, loading.loaded);
   return suspectsAmong(counterexample.steps, await rareOrdersIn(outcome.record!, count, budget));
 }
 

@@ -221,7 +221,7 @@ describe('a failure whose runs are slow', () => {
     const run = vi.fn(callingThread.run);
     await examinerOf(loaded, { pool: { run }, shrink }).examine(await slowly(), true);
     // The runs with which it is compared have other seeds.
-    expect(run.mock.calls.filter(([, { jobs }]) => !jobs[0]!.countsOrders)).toHaveLength(1);
+    expect(run.mock.calls.filter(([, { jobs }]) => jobs[0]!.type !== 'orders')).toHaveLength(1);
   });
 
   test('is shown while its sweep goes on', async () => {

@@ -39,7 +39,7 @@ async function shares(...subjects: readonly Subject[]): Promise<number[]> {
   const ends = await Promise.all(
     all.map(({ loaded }) =>
       allocation.run(loaded, {
-        jobs: Array.from({ length: 100_000 }, (_, seed) => ({ seed: String(seed) })),
+        jobs: Array.from({ length: 100_000 }, (_, seed) => ({ type: 'run', seed: String(seed) })),
         workers: 1,
         signal: limit.signal,
         onResult: () => {},
@@ -94,7 +94,7 @@ test('an error ends only its own sweep', async () => {
     100,
   );
   const batch = {
-    jobs: [{ seed: '1' }],
+    jobs: [{ type: 'run', seed: '1' } as const],
     workers: 1,
     onResult: () => {},
   };

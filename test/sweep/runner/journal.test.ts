@@ -35,7 +35,7 @@ async function ran(
     },
   };
   await journal.around(runner).run(of, {
-    jobs: seeds.map((seed) => ({ seed })),
+    jobs: seeds.map((seed) => ({ type: 'run', seed })),
     workers: 1,
     onResult: (index, { outcome }) => results.set(index, outcome.seed),
   });

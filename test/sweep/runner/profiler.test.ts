@@ -24,13 +24,13 @@ function listing(end?: MeasuringEnd) {
       return 'finished';
     },
     async measure(loaded, job) {
-      measured.push([...job.measures]);
+      measured.push([...job.parts]);
       return end ?? { type: 'measured', measurement: await performMeasuring(job, loaded) };
     },
   });
   const run = (loaded: Loaded, ...seeds: string[]) =>
     profiler.run(loaded, {
-      jobs: seeds.map((seed) => ({ seed })),
+      jobs: seeds.map((seed) => ({ type: 'run', seed })),
       workers: 2,
       onResult: (_, { outcome }) => void reported.push(outcome.seed),
     });
@@ -67,7 +67,7 @@ test('a measurement that hangs is reported with the first seed that needed it, a
   const resultOf = (seed: string) => ({ outcome: { seed } as Outcome });
   const { run, performed, reported } = listing({ type: 'aborted', resultOf });
   await run(await raft(), faultFreeSeed, '1', '2');
-  expect([reported, performed]).toEqual([['1'], [{ seed: faultFreeSeed }, { seed: '2' }]]);
+  expect([reported, performed]).toEqual([['1'], [faultFreeSeed, '2'].map((seed) => ({ type: 'run', seed }))]);
 });
 
 test('a profile is plain data, and parts that a seed does not need leave its run alone', async () => {

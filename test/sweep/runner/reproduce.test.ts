@@ -4,6 +4,7 @@ import { fateText } from '../../../reports/words/fate.ts';
 import type { Outcome } from '../../../sim/engine/index.ts';
 import type { Failure } from '../../../sim/sweep/findings/failure-file.ts';
 import { isGone } from '../../../sim/sweep/findings/fate.ts';
+import type { RunJob } from '../../../sim/sweep/runner/job-data.ts';
 import { runFully } from '../../../sim/sweep/runner/one-run.ts';
 import type { SearchPlan } from '../../../sim/sweep/runner/ordinary-search.ts';
 import { callingThread } from '../../../sim/sweep/runner/perform.ts';
@@ -67,7 +68,8 @@ async function replayed(
 ) {
   const interruption = new AbortController();
   const run: JobRunner['run'] = async (_, { jobs, onResult, signal }) => {
-    for (const [index, { seed, settings, twice }] of jobs.entries()) {
+    for (const [index, job] of jobs.entries()) {
+      const { seed, settings, twice } = job as RunJob;
       const isRecorded = settings?.record === 'full';
       const outcome = outcomeOf(seed, { isRecorded, interrupt: () => interruption.abort() }) ?? passing;
       if (signal?.aborted) return 'aborted';

@@ -38,9 +38,9 @@ test.each<[string, number, object, object?]>([
 ])('an interrupted search %s', async (_, gains, expected, more = {}) => {
   const interruption = new AbortController();
   const run: JobRunner['run'] = (loaded, batch) => {
-    const memory = batch.jobs[0]!.shrink?.memory;
-    if (memory)
-      new SharedShrinkProgress(memory).write({ runs: 1, gains, faults: 1, operations: 1, nodes: 3 });
+    const job = batch.jobs[0]!;
+    if (job.type === 'shrink')
+      new SharedShrinkProgress(job.memory).write({ runs: 1, gains, faults: 1, operations: 1, nodes: 3 });
     const running = pool.run(loaded, batch);
     interruption.abort();
     return running;

@@ -49,7 +49,8 @@ async function jobsOf(options: Partial<SweepOptions>, failing: readonly string[]
     },
   };
   const { outcomes } = await sweep(loaded, { seeds: ['1', '2', '3'], pool, ...options });
-  const textOf = ({ seed, twice, repeats }: Job) => `${seed}${twice ? ' twice' : repeats ? ' again' : ''}`;
+  const textOf = (job: Job) =>
+    `${job.seed}${job.type === 'repeat' ? ' again' : 'twice' in job ? ' twice' : ''}`;
   return { jobs: jobs.map(textOf), counted: outcomes.map(({ seed }) => seed) };
 }
 
@@ -107,7 +108,7 @@ describe.skipIf(!canRunExecutables)(`a sweep of executables (${withoutExecutable
     const measurement = { profile, filesRead: { contents, listings: {}, lookups: {} } };
     const read: unknown[] = [];
     await pool.run(loaded, {
-      jobs: [{ seed: faultFreeSeed, measurement }],
+      jobs: [{ type: 'run', seed: faultFreeSeed, measurement }],
       workers: 1,
       onResult: (_, { filesRead }) => void read.push(filesRead),
     });

@@ -102,7 +102,7 @@ export async function mutateModule(
     }));
     for (const { loaded, seeds, executed, without } of plans) {
       total += seeds.length;
-      const jobs = seeds.map((seed) => ({ seed }));
+      const jobs = seeds.map((seed): Job => ({ type: 'run', seed }));
       await run(loaded, jobs, executed, (outcome, { seed }) => without.set(seed, outcome));
       if (signal.aborted) break;
       const { verdict } = judgeSweep(loaded, [...without.values()]);
@@ -125,7 +125,10 @@ export async function mutateModule(
             : [],
         );
         const next = seeds.slice(seedsDone, seedsDone + size);
-        return { left, jobs: next.flatMap((seed) => left.map((mutant) => ({ seed, mutant }))) };
+        return {
+          left,
+          jobs: next.flatMap((seed) => left.map((mutant) => ({ type: 'run' as const, seed, mutant }))),
+        };
       });
       total = done;
       for (const [at, { left }] of batches.entries()) {
