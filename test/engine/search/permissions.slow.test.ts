@@ -1,17 +1,25 @@
 /** Whatever the strategy, the nemesis does only what the scenario allows. */
+import { fileURLToPath } from 'node:url';
 import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import type { Outcome } from '../../../sim/engine/index.ts';
+import { isFinalFault } from '../../../sim/engine/run/phases/final-faults.ts';
 import { alternativesOf } from '../../../sim/engine/search/strategies/fault-free.ts';
 import { strategies } from '../../../sim/engine/search/strategies/index.ts';
 import type { ScriptedFault } from '../../../sim/engine/world/events.ts';
 import { faultInjectors } from '../../../sim/engine/world/faults/injectors.ts';
 import type { Fault, NemesisKind, NemesisSpec, Storage, Targets } from '../../../sim/engine/world/spec.ts';
+import type { ScenarioValue } from '../../../sim/main.ts';
+import { runGuarded } from '../../../sim/sandbox/harness/guarded.ts';
+import { loadInput } from '../../../sim/testing/input.ts';
 import { repetitions } from '../../release.ts';
 import { runOf, type Setup } from '../run/fixture.ts';
 
 const servers = ['n1', 'n2', 'n3'];
 const clients = ['c1', 'c2'];
+
+const allServers = [...servers, 'n4', 'n5'];
+const everyone = [...allServers, 'store', ...Array.from({ length: 10 }, (_, at) => `c${at + 1}`)];
 
 const some = <T>(items: readonly T[], maxLength = items.length) =>
   fc.subarray([...items], { minLength: 1, maxLength });
@@ -79,8 +87,8 @@ function variantsOf(fault: Fault): string[] {
     return [servers.every((id) => fault.groups.flat().includes(id)) ? 'halves' : 'bridge'];
   }
   if (fault.kind !== 'packet') return [];
-  const { loss, duplicate, corrupt, reorder, delay } = fault;
-  const odds = { loss, duplicate, corrupt, reorder: reorder?.odds };
+  const { loss, duplicate, corrupt, reorder, reset, delay } = fault;
+  const odds = { loss, duplicate, corrupt, reorder: reorder?.odds, reset };
   return [
     ...Object.entries(odds).flatMap(([name, ratio]) => ((ratio?.[0] ?? 0) > 0 ? [name] : [])),
     ...(delay.dist === 'constant' && delay.valueUs === 0 && !fault.held ? [] : ['delay']),
@@ -95,24 +103,26 @@ function isAimedWell(hosts: readonly string[], { targets }: NemesisSpec): boolea
     if (typeof target !== 'string') return within(target);
     if (target === 'one-client') return within(clients, 1);
     // While no server says that it leads, `leader` is a random one.
-    return within(servers, target === 'one' || target === 'leader' ? 1 : servers.length);
+    return within(allServers, target === 'one' || target === 'leader' ? 1 : servers.length);
   });
 }
 
 const allowsStorage = (storage: Storage, { storage: allowed = [] }: NemesisSpec): boolean =>
   allowed.includes(storage) || (storage === 'lose-all' && allowed.some((mode) => mode !== 'keep'));
 
-function problemsOf({ fault }: ScriptedFault, nemesis: NemesisSpec): string[] {
+function problemsOf({ fault, label }: ScriptedFault, nemesis: NemesisSpec): string[] {
   const allowed = nemesis.faults.find(({ kind }) => kind === fault.kind);
   if (allowed === undefined) return ['kind'];
   const isDamage = fault.kind === 'disk' && ['corrupt', 'misdirect', 'lie'].includes(fault.shape);
   // A fault of a machine's links also affects what it sends.
   const isSenderTarget =
     fault.kind === 'packet' && fault.from !== undefined && isAimedWell([fault.from], nemesis);
+  const hosts = 'targets' in fault ? (fault.targets as readonly string[]) : undefined;
+  // The final restart hits all servers, if each of them is a target.
+  const aims = hosts === undefined ? [] : isFinalFault(label) ? hosts.map((id) => [id]) : [hosts];
   return Object.entries({
     variant: variantsOf(fault).some((variant) => allowed.variants?.includes(variant) === false),
-    targets:
-      'targets' in fault && !isSenderTarget && !isAimedWell(fault.targets as readonly string[], nemesis),
+    targets: !isSenderTarget && !aims.every((hosts) => isAimedWell(hosts, nemesis)),
     storage: fault.kind === 'kill' && !allowsStorage(fault.storage, nemesis),
     damage: isDamage && nemesis.damage === 'none',
   }).flatMap(([what, isWrong]) => (isWrong ? [what] : []));
@@ -145,6 +155,82 @@ test.each(strategies.map(({ name }) => name))('every fault of the strategy %s is
     { numRuns: name === 'fault-free' ? 3 : repetitions(60) },
   ),
 );
+
+const fixture = (path: string) => fileURLToPath(new URL(`${path}.js`, import.meta.url));
+
+/** Systems that leave their `duration` open. With a fixed one, several strategies fall back to random faults. */
+const protocol = { protocol: 'raft', nodes: 3, workload: { clients: 2 } };
+const programs = {
+  machines: { n: { run: fixture('attacks/fixtures/voting-store'), count: 3, env: { PEERS: '{peers}' } } },
+  workload: { type: 'kv' },
+};
+const systems: Record<string, object> = {
+  attacks: programs,
+  'single-faults': programs,
+  resets: { ...protocol, network: { transport: 'stream' } },
+  leases: {
+    machines: {
+      store: fixture('../../programs/functions/fixtures/lease-store'),
+      n: { run: fixture('../../programs/functions/fixtures/lease'), count: 3 },
+    },
+    workload: { type: 'mutex', lease: '1s', hold: '2s' },
+  },
+};
+
+/** As a file writes it. Each has most kinds, so that most strategies apply, and few variants of each. */
+const writtenNemeses = fc.record(
+  {
+    faults: fc
+      .subarray(['kill', 'pause', 'partition', 'packet', 'clock'] as const, { minLength: 4 })
+      .chain((names) => fc.tuple(...names.map(kindNamed))),
+    targets: some<Targets>(['one', 'minority', 'leader', ['n2'], ['n2', 'n3']], 2),
+    storage: some<Storage>(['keep', 'lose-unsynced', 'torn'], 1),
+  },
+  { requiredKeys: ['faults', 'storage'] },
+);
+
+const loadWith = async (system: object, nemesis: object) =>
+  (await loadInput({ ...system, nemesis, checks: [] } as ScenarioValue, {})).loaded;
+
+/** These act alike in every scenario, or inject nothing, so the law above covers them. */
+const unconditional = ['few', 'background', 'fault-free', 'timing', 'faultless'];
+
+test.each(strategies.filter(({ name }) => !unconditional.includes(name)))(
+  'every fault of the strategy $name is permitted in a scenario to which it applies',
+  (strategy) =>
+    fc.assert(
+      fc.property(writtenNemeses, fc.nat(1000), async (written, seed) => {
+        const system = systems[strategy.name] ?? protocol;
+        // Members only change if the scenario leaves the kinds of faults open.
+        const { scenario, catalogue } = await loadWith(
+          system,
+          strategy.name === 'members' ? { ...written, faults: undefined } : written,
+        );
+        fc.pre(strategy.appliesTo(scenario));
+        const { record } = await runGuarded(scenario, `${seed}+${strategy.name}`, catalogue, {
+          record: 'full',
+        });
+        // A scenario without targets leaves them to the seeds.
+        const nemesis = { ...scenario.nemesis!, ...(!written.targets && { targets: [everyone] }) };
+        if (strategy.name === 'members') nemesis.faults = [...nemesis.faults, { kind: 'members', weight: 1 }];
+        const wrong = record!.faults.flatMap((line) =>
+          problemsOf(line, nemesis).map((problem) => ({ problem, ...line })),
+        );
+        expect(wrong).toEqual([]);
+      }),
+      { numRuns: repetitions(strategy.name in systems ? 10 : 15) },
+    ),
+);
+
+test('the phase of single faults cuts single links only if the nemesis has bridges', async () => {
+  const cutsWith = async (...variants: string[]) => {
+    const { scenario, catalogue } = await loadWith(programs, { faults: [{ kind: 'partition', variants }] });
+    const { record } = await runGuarded(scenario, '2+single-faults', catalogue, { record: 'full' });
+    return new Set(record!.faults.flatMap(({ fault }) => variantsOf(fault)));
+  };
+  expect(await cutsWith('halves')).toEqual(new Set(['halves']));
+  expect(await cutsWith('halves', 'bridge')).toContain('bridge');
+});
 
 test('the strategy few cuts single links only if the nemesis has bridges', async () => {
   const cutsWith = async (variant: string) => {

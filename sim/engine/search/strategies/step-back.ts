@@ -38,8 +38,15 @@ export const stepBack: Strategy = {
       const targets = world.machines
         .filter((machine) => machine.database === undefined && nemesis.permissions.mayTarget(machine))
         .map(({ id }) => id);
-      const fault = { kind: 'clock', targets, offsetUs, outlastsRecovery: true } as const;
-      hasStepped = nemesis.inject(fault, { label: 'step back' }) !== undefined;
+      const setBack = (ids: string[]) =>
+        nemesis.inject(
+          { kind: 'clock', targets: ids, offsetUs, outlastsRecovery: true },
+          { label: 'step back' },
+        );
+      // The scenario may only let a fault hit one machine.
+      const started =
+        setBack(targets) ?? setBack(world.choices.stream('step back').shuffled(targets).slice(0, 1));
+      hasStepped = started !== undefined;
     };
     world.observers.subscribe({
       operation(_, stage) {

@@ -39,6 +39,8 @@ export const client: FaultInjector<'client'> = {
 
   variants: ['cancel', 'close'],
 
+  variantsOf: ({ action }) => [action],
+
   draw: (random, _targets, _spec, { variants = ['cancel', 'close'] }) => ({
     kind: 'client',
     action: random.pick(variants as ClientAction[]),

@@ -59,6 +59,8 @@ export const clock: FaultInjector<'clock'> = {
   },
 
   variants,
+
+  variantsOf: (fault) => ['offsetUs' in fault ? 'offset' : 'driftPpm' in fault ? 'drift' : 'freeze'],
 };
 
 /** How a fault makes a clock wrong, and how that ends. */

@@ -36,4 +36,6 @@ export const hold: FaultInjector<'hold'> = {
   }),
 
   variants: releases,
+
+  variantsOf: ({ release }) => [release],
 };

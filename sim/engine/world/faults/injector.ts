@@ -3,6 +3,7 @@ import type { HostId } from '../../../../protocols/host.ts';
 import type { RandomStream } from '../../kernel/choices.ts';
 import type { Machine } from '../machines/machine.ts';
 import type { Fault, FaultKind, FaultOf, NemesisKind, NemesisSpec, Targets } from '../spec.ts';
+import type { World } from '../world.ts';
 import type { FaultContext } from './context.ts';
 
 /** How one kind of fault works. */
@@ -18,6 +19,8 @@ export interface FaultInjector<K extends FaultKind = FaultKind> {
   isDown?(variants?: readonly string[]): boolean;
   /** What `NemesisKind.variants` can contain, mildest first. */
   readonly variants?: readonly string[];
+  /** The variants that a nemesis must allow for this fault. Needed if there are any. */
+  variantsOf?(fault: FaultOf<K>, world: World): readonly string[];
 }
 
 /** A fault in force. */

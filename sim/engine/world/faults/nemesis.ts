@@ -8,8 +8,7 @@ import type { TurnPoint } from './context.ts';
 import { failedSyncs, isLatent } from './disk.ts';
 import type { FaultOptions, Faults, StartedFault } from './faults.ts';
 import { injectorOf } from './injectors.ts';
-import { clockLimitsOf, withinLimits } from './limits.ts';
-import { Permissions } from './permissions.ts';
+import { clockLimitsOf, Permissions } from './permissions.ts';
 import { WarmUp } from './warm-up.ts';
 
 /** A fault of which only the kind is drawn. */
@@ -52,7 +51,7 @@ export class Nemesis {
     this.#every = createSampler(spec.every);
     this.#lasts = createSampler(spec.lasts);
     this.#shared = shared ?? { endUs: untilUs, count: 0, warmUp: new WarmUp(world, spec.warmUp) };
-    this.permissions = new Permissions(spec, world);
+    this.permissions = new Permissions(spec, world, faults.leader);
   }
 
   get warmUp(): WarmUp {
@@ -184,14 +183,14 @@ export class Nemesis {
   }
 
   /**
-   * Starts a fault that the search has chosen, as far as the system's assumptions allow: it may be milder, end sooner, or spare some of its
+   * Starts a fault that the search has chosen, as far as the scenario and the system's assumptions allow: it may be milder, end sooner, or spare some of its
    * targets. Strategies have no other way to start one. Returns undefined if nothing has started, as during the warm-up.
    */
   inject(
     wanted: Fault,
     options: Omit<FaultOptions, 'downMax' | 'skipsWrongClocks'>,
   ): StartedFault | undefined {
-    const fault = this.warmUp.isOver ? withinLimits(wanted, this.spec, this.#world) : undefined;
+    const fault = this.warmUp.isOver ? this.permissions.limit(wanted) : undefined;
     if (fault === undefined) return undefined;
     const { outageUsMax = Infinity } = this.spec;
     const { offsetUsMax, driftPpmMax } = clockLimitsOf(this.spec);
@@ -247,7 +246,7 @@ export class Nemesis {
     });
     if (started === undefined || !isLatent(fault) || !permissions.allows('kill')) return started;
     // The program reads its files while the fault lasts.
-    const crash: Fault = { kind: 'kill', targets: started.hosts, storage: permissions.storage('keep') };
+    const crash: Fault = { kind: 'kill', targets: started.hosts, storage: 'keep' };
     this.#world.at(nowUs + Math.floor(forUs / 2), () => {
       if (this.#world.nowUs < this.untilUs)
         this.inject(crash, { label: `${label} kill`, forUs: Math.floor(forUs / 4), ...options });

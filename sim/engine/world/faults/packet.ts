@@ -72,6 +72,12 @@ export const packet: FaultInjector<'packet'> = {
   },
 
   variants: ['loss', 'duplicate', 'delay', 'reorder', 'corrupt', 'reset'],
+
+  variantsOf({ loss, duplicate, delay, held, reorder, corrupt, reset }) {
+    const odds = Object.entries({ loss, duplicate, reorder: reorder?.odds, corrupt, reset });
+    const isLate = held || delay.dist !== 'constant' || delay.valueUs > 0;
+    return [...odds.flatMap(([variant, ratio]) => (ratio?.[0] ? variant : [])), ...(isLate ? ['delay'] : [])];
+  },
 };
 
 /** Waits for the next packet that fits. */

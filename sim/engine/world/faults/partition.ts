@@ -53,6 +53,12 @@ export const partition: FaultInjector<'partition'> = {
   isDown: (variants = usual) => variants.every((shape) => shape === 'isolate'),
 
   variants: shapes,
+
+  variantsOf(fault, { servers }) {
+    if (fault.shape !== 'groups') return [fault.shape];
+    // A server that is in no group reaches both sides.
+    return [servers.every((id) => fault.groups.some((group) => group.includes(id))) ? 'halves' : 'bridge'];
+  },
 };
 
 /** @param others machines that are in no group, and reach all of them */

@@ -1,11 +1,15 @@
 /**
- * What the nemesis of a scenario may do. Search strategies choose when faults begin and how long they last; for everything else
- * they ask here, because a failure under a fault that the scenario rules out is no bug.
+ * What the nemesis of a scenario may do, because a failure under a fault that the scenario rules out is no bug. `Nemesis.inject` passes every
+ * fault through `limit`. The other methods only help the search to choose faults that are worth trying.
+ *
+ * `scenario/assumptions.ts` has turned what the system assumes into limits of the nemesis, apart from what the scenario breaks on purpose.
  */
 import type { Machine } from '../machines/machine.ts';
-import type { FaultKind, NemesisSpec, Storage, Targets } from '../spec.ts';
+import type { Fault, FaultKind, FaultOf, NemesisKind, NemesisSpec, Storage, Targets } from '../spec.ts';
 import type { World } from '../world.ts';
+import { injectorOf } from './injectors.ts';
 import { storageChoices } from './kill.ts';
+import type { LeaderGuess } from './leader.ts';
 
 /** Targets that are several servers, whichever they are. */
 const groups: readonly Targets[] = ['minority', 'majority', 'all'];
@@ -17,14 +21,85 @@ export function allowsFault({ faults }: NemesisSpec, kind: FaultKind, variant?: 
   return allowed !== undefined && (variant === undefined || (allowed.variants?.includes(variant) ?? true));
 }
 
+export const clockLimitsOf = ({ faults }: NemesisSpec): Pick<NemesisKind, 'offsetUsMax' | 'driftPpmMax'> =>
+  faults.find(({ kind }) => kind === 'clock') ?? {};
+
+const clamped = (error: number, limit = Infinity): number => Math.max(-limit, Math.min(error, limit));
+
 export class Permissions {
   readonly #spec: NemesisSpec;
   readonly #world: World;
+  readonly #leader: LeaderGuess;
 
   /** @param spec all of its kinds are allowed, even those of weight 0, which the nemesis never picks by itself */
-  constructor(spec: NemesisSpec, world: World) {
+  constructor(spec: NemesisSpec, world: World, leader: LeaderGuess) {
     this.#spec = spec;
     this.#world = world;
+    this.#leader = leader;
+  }
+
+  /** The fault, or a milder one if it goes too far. Undefined if the scenario rules out its kind, one of its variants, or its targets. */
+  limit(fault: Fault): Fault | undefined {
+    if (!this.#hasVariantsOf(fault) || !this.#hasTargetsOf(fault) || this.#endsSparedClient(fault))
+      return undefined;
+    if (fault.kind === 'kill') return { ...fault, storage: this.storage(fault.storage) };
+    return fault.kind === 'clock' ? this.#limitClock(fault) : fault;
+  }
+
+  #hasVariantsOf(fault: Fault): boolean {
+    if (fault.kind === 'disk' && fault.shape === 'failed-sync') return this.#spec.failsSyncs === true;
+    const variants = injectorOf(fault.kind).variantsOf?.(fault, this.#world) ?? [];
+    return this.allows(fault.kind) && variants.every((variant) => this.allows(fault.kind, variant));
+  }
+
+  /** Faults that split the whole system have no targets, and those of the kind `client` are meant for clients whatever the targets are. */
+  #hasTargetsOf(fault: Fault): boolean {
+    if (fault.kind === 'partition' && fault.shape === 'one-way')
+      return this.#hasTargets(fault.from) || this.#hasTargets(fault.to);
+    if (!('targets' in fault) || fault.kind === 'client' || this.#hasTargets(fault.targets)) return true;
+    if (fault.kind !== 'packet' || typeof fault.targets === 'string') return false;
+    // A link has two ends, and either will do. Those of a client all lead to servers.
+    const { servers, serverMachines } = this.#world;
+    if (fault.from !== undefined) return this.#hasTargets([fault.from]);
+    return (
+      fault.targets.every((id) => !servers.includes(id)) &&
+      serverMachines.every((each) => this.mayTarget(each))
+    );
+  }
+
+  #hasTargets(wanted: Targets): boolean {
+    const { targets, clients } = this.#spec;
+    if (typeof wanted === 'string')
+      return targets.includes(wanted) || (groups.includes(wanted) && this.mayTargetAll);
+    const machines = wanted
+      .map((id) => this.#world.machine(id))
+      .filter((machine) => clients === undefined || !this.#world.clientMachines.includes(machine));
+    const areListed = (list: Targets) =>
+      typeof list !== 'string' && machines.every(({ id }) => list.includes(id));
+    return (
+      machines.every((machine) => this.mayTargetNow(machine)) &&
+      (machines.length <= 1 || this.mayTargetAll || targets.some(areListed))
+    );
+  }
+
+  #endsSparedClient(fault: Fault): boolean {
+    if (this.#spec.clients !== 'stay up') return false;
+    if (fault.kind === 'client') return fault.action === 'close';
+    if (fault.kind !== 'kill' && fault.kind !== 'restart') return false;
+    const { targets } = fault;
+    return typeof targets === 'string'
+      ? targets === 'one-client'
+      : this.#world.clientMachines.some(({ id }) => targets.includes(id));
+  }
+
+  #limitClock(fault: FaultOf<'clock'>): Fault | undefined {
+    const { offsetUsMax, driftPpmMax } = clockLimitsOf(this.#spec);
+    if ('offsetUs' in fault)
+      return offsetUsMax === 0 ? undefined : { ...fault, offsetUs: clamped(fault.offsetUs, offsetUsMax) };
+    if (!('driftPpm' in fault)) return 'freeze' in fault ? fault : undefined;
+    if (driftPpmMax === 0) return undefined;
+    const driftPpm = clamped(fault.driftPpm, driftPpmMax);
+    return { ...fault, driftPpm, ...(this.#world.isWallSteady && { monotonicOnly: true }) };
   }
 
   allows(kind: FaultKind, variant?: string): boolean {
@@ -54,6 +129,14 @@ export class Permissions {
         (anyServer.includes(targets) || machine.roleName === targets) && serverMachines.includes(machine)
       );
     });
+  }
+
+  /** Like `mayTarget`, but the target `leader` counts for the server that seems to lead at this moment. */
+  mayTargetNow(machine: Machine): boolean {
+    if (this.mayTarget(machine)) return true;
+    return (
+      this.#spec.targets.includes('leader') && this.#leader.among(this.#world.serverMachines) === machine
+    );
   }
 
   /** Like `mayTarget`, for a kill. */

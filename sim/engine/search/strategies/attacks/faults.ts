@@ -200,9 +200,7 @@ export class AttackFaults {
     lastsUs = Number.POSITIVE_INFINITY,
     point?: TurnPoint,
   ): AttemptedFault {
-    const { permissions } = this.#nemesis;
-    const variant = fault.kind === 'partition' ? fault.shape.replace('groups', 'halves') : undefined;
-    if (!permissions.allows(fault.kind, variant) || !this.#mayTarget(server)) return undefined;
+    if (!this.#nemesis.permissions.limit(fault) || !this.#mayTarget(server)) return undefined;
     const started = this.#nemesis.begin({ ...this.#nemesis.draftOf(fault.kind)!, fault, lastsUs }, point);
     if (started !== undefined) this.#started.push(started);
     return started;

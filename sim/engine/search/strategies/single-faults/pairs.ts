@@ -49,8 +49,14 @@ function isAllowed(pair: Pair, given: Scenario): boolean {
   if (needs[0] === 'client') return clientActionsIn(given).includes(needs[1]!);
   if (given.without?.includes(needs[0]) || victimsOf(pair).includes(operatorRoles.operator)) return false;
   const isAdded = needs[0] === 'disk' && withSlowDisks(given).length > 0;
+  // If no server is left to reach both of its ends, a cut link splits the whole system.
+  const isSplit =
+    needs[1] === 'bridge' &&
+    victimsOf(pair).filter((role) => !isClientRole(role)).length === serverCount(given);
   const hasFault =
-    pair.fault === failedSync ? given.nemesis!.failsSyncs : isAdded || allowsFault(given.nemesis!, ...needs);
+    pair.fault === failedSync
+      ? given.nemesis!.failsSyncs
+      : isAdded || allowsFault(given.nemesis!, needs[0], isSplit ? 'halves' : needs[1]);
   if (!hasFault) return false;
   if (target === 'all') return serverCount(given) > 1 && crashes.appliesTo(given);
   if (!victimsOf(pair).some(isClientRole)) return true;

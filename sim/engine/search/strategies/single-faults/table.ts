@@ -187,7 +187,7 @@ export const singleFaultTable: readonly SingleFault[] = [
   {
     name: 'cut link',
     lasts: 'long',
-    needs: ['partition', 'halves'],
+    needs: ['partition', 'bridge'],
     target: 'link',
     suits: isMessage,
     start: ({ attacker, message }) => attacker.faults.separate([message!.from], [message!.to]),
