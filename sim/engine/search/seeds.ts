@@ -6,9 +6,8 @@ import { runsProcesses } from '../scenario/machines/spec.ts';
 import { isOpen } from '../scenario/open.ts';
 import { failsWithinDefault, type Scenario } from '../scenario/scenario.ts';
 import { formatSuffix } from './seed.ts';
-import { attacks } from './strategies/attacks/strategy.ts';
 import { few } from './strategies/few.ts';
-import { rotations, strategies } from './strategies/index.ts';
+import { attacks, rotations, strategies } from './strategies/index.ts';
 
 /** `range` comes after the seeds pinned in the scenario; `pinned` are those alone. */
 export type SeedChoice =

@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { EventKinds } from '../../../sim/engine/search/strategies/events/event-kinds.ts';
+import { EventKinds } from '../../../sim/engine/search/nemesis/event-kinds.ts';
 import { idle, type LooseHost, ms, run, seconds, worldOf } from '../world/fixture.ts';
 
 /** Many messages of one kind, and once a second a message of another kind, a log event, a change of state and a rename. */

@@ -11,7 +11,7 @@ import { faultInjectors } from '../../../sim/engine/world/faults/injectors.ts';
 import type { Fault, NemesisKind, NemesisSpec, Storage, Targets } from '../../../sim/engine/world/spec.ts';
 import type { ScenarioValue } from '../../../sim/main.ts';
 import { runGuarded } from '../../../sim/sandbox/harness/guarded.ts';
-import { loadInput } from '../../../sim/testing/input.ts';
+import { loadInput } from '../../load.ts';
 import { repetitions } from '../../release.ts';
 import { runOf, type Setup } from '../run/fixture.ts';
 

@@ -1,8 +1,7 @@
 import { describe, expect, test } from 'vitest';
-import type { RunContext } from '../../../sim/engine/run/strategy.ts';
-import { shortForm } from '../../../sim/engine/scenario/machines/spec.ts';
+import type { NemesisRun } from '../../../sim/engine/search/nemesis/script.ts';
+import { watchSteps } from '../../../sim/engine/search/nemesis/steps.ts';
 import { AimedFaults } from '../../../sim/engine/search/strategies/events/aimed-faults.ts';
-import { EventKinds } from '../../../sim/engine/search/strategies/events/event-kinds.ts';
 import { Faults } from '../../../sim/engine/world/faults/faults.ts';
 import { Nemesis } from '../../../sim/engine/world/faults/nemesis.ts';
 import { FaultScript } from '../../../sim/engine/world/faults/script.ts';
@@ -256,10 +255,11 @@ describe('a nemesis that waits for events', () => {
 
   test('kills hosts between two effects of a turn, and a script repeats that', async () => {
     const { arrived, lines } = await arrivals((world, faults) =>
-      new AimedFaults(
-        { world, scenario: { machines: shortForm('raft') } } as RunContext,
-        new Nemesis(world, faults, kills, 3 * seconds),
-      ).start(),
+      new AimedFaults({
+        world,
+        kind: { isCluster: true },
+        nemesis: new Nemesis(world, faults, kills, 3 * seconds),
+      } as NemesisRun).start(),
     );
     const interrupted = lines.filter(
       ({ fault }) => fault.kind === 'kill' && fault.afterEffects?.some((n) => n > 0),
@@ -275,12 +275,14 @@ describe('a nemesis that waits for events', () => {
     const { arrived, lines } = await arrivals((world, faults) => {
       const nemesis = new Nemesis(world, faults, kills, 3 * seconds);
       const fault = { kind: 'kill', targets: ['n2'], storage: 'keep', afterEffects: [0] } as const;
-      const planned = { label: 'first turn', kind: kills.faults[0]!, fault, lastsUs: 50 * ms };
+      const planned = { label: 'first turn', fault, lastsUs: 50 * ms };
       let hasBegun = false;
-      new EventKinds(world).beforeEachEffect((_, point) => {
-        if (hasBegun || point.machine.id !== 'n2') return;
-        hasBegun = true;
-        nemesis.begin(planned, point);
+      watchSteps(world, {
+        effect(point) {
+          if (hasBegun || point.machine.id !== 'n2') return;
+          hasBegun = true;
+          nemesis.begin(planned, point);
+        },
       });
     });
     expect(lines).toHaveLength(1);

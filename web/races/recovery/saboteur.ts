@@ -3,6 +3,7 @@
 import { getOrCreate } from '../../../sim/check/collections.ts';
 import type { Run } from '../../../sim/engine/run/build.ts';
 import { interruptionLabel } from '../../../sim/engine/run/drivers/interruptions.ts';
+import { build } from '../../../sim/engine/search/nemesis/faults.ts';
 import type { Access, PendingResult } from '../../../sim/engine/world/programs/accesses.ts';
 import type { OpenedConnection, OutgoingAttempt } from '../../../sim/engine/world/programs/attempts.ts';
 import type { StepFault } from '../../end-states.ts';
@@ -241,10 +242,7 @@ export class Saboteur {
   }
 
   #kill(host: string, forUs: number): void {
-    this.#bench.run.faults.start(
-      { kind: 'kill', targets: [host], storage: 'keep' },
-      { label: interruptionLabel, forUs },
-    );
+    this.#bench.run.faults.start(build.kill([host], 'keep'), { label: interruptionLabel, forUs });
     this.#bootsUs.set(host, this.#world.nowUs + forUs);
     this.#expectBootAt(this.#world.nowUs + forUs);
   }

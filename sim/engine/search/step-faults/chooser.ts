@@ -1,9 +1,20 @@
 /** Decides at random which steps of a test get a fault, and which one. Each seed has a style of its own. */
+
 import type { RandomStream } from '../../kernel/choices.ts';
 import type { Nemesis } from '../../world/faults/nemesis.ts';
+import type { Machine } from '../../world/machines/machine.ts';
 import { Timeouts } from '../../world/machines/timeouts.ts';
 import type { Fault, FaultKind } from '../../world/spec.ts';
-import { type StepFaultKind, stepFaultKinds, type TestStep, type TestStepType } from './table.ts';
+import type { PeerMessage } from '../nemesis/steps.ts';
+import { type AimedFault, aimedFaultsFor, type StepType } from '../nemesis/table.ts';
+
+export interface TestStep {
+  readonly type: StepType;
+  /** The machine that sends, writes or is called. */
+  readonly actor: Machine;
+  /** Present if a message has been sent. */
+  readonly message?: PeerMessage;
+}
 
 export interface ChosenFault {
   readonly fault: Fault;
@@ -26,8 +37,8 @@ const outlastedUsMax = 30_000_000;
 const blockingUsMin = 1_000_000;
 const callCounts = [1, 2, 3, 4, 5, 6, 8, 12];
 
-const weighted = (kinds: readonly StepFaultKind[]): StepFaultKind[] =>
-  kinds.flatMap((kind) => Array<StepFaultKind>(kind.weight).fill(kind));
+const weighted = (kinds: readonly AimedFault[]): AimedFault[] =>
+  kinds.flatMap((kind) => Array<AimedFault>(kind.weight).fill(kind));
 
 export class StepFaultChooser {
   readonly #random: RandomStream;
@@ -35,10 +46,10 @@ export class StepFaultChooser {
   readonly #odds: number;
   readonly #slope: number;
   /** All allowed kinds, the favourites of this seed first. */
-  readonly #ranking: StepFaultKind[] = [];
+  readonly #ranking: AimedFault[] = [];
   readonly #kindCount: number;
   /** For each type of step that has occurred: the kinds that this seed aims at it, each as often as its weight says. */
-  readonly #kinds = new Map<TestStepType, StepFaultKind[]>();
+  readonly #kinds = new Map<StepType, AimedFault[]>();
   readonly #timeouts = new Timeouts();
   /** How often each kind of step has occurred, whatever its machines are. */
   readonly #seen = new Map<unknown, number>();
@@ -61,9 +72,9 @@ export class StepFaultChooser {
     ];
     const { permissions } = nemesis;
     const mayHitGroup = choosesTargets || (permissions.mayTargetAll && permissions.downMax === undefined);
-    let left = stepFaultKinds.filter(
-      ({ needs: [kind, variant], hitsGroup }) =>
-        allowed.includes(kind) && permissions.allows(kind, variant) && (mayHitGroup || !hitsGroup),
+    let left = aimedFaultsFor('tests').filter(
+      ({ needs: [kind, variant], hits }) =>
+        allowed.includes(kind) && permissions.allows(kind, variant) && (mayHitGroup || hits !== 'group'),
     );
     while (left.length > 0) {
       this.#ranking.push(random.pick(weighted(left)));
@@ -91,7 +102,7 @@ export class StepFaultChooser {
       (step.type === 'operation' || step.type === 'sending' ? 2 : 1) * Math.max(3, this.#seen.size);
     if (random.below(Math.ceil((this.#odds + this.#slope * seen) * rarity)) >= 3) return undefined;
     const kind = random.pick(kinds);
-    const fault = kind.draw(step, random.pick(victims), this.#nemesis);
+    const fault = kind.build({ victim: random.pick(victims), message: step.message }, this.#nemesis);
     if (kind.forUs !== undefined) return { fault, forUs: kind.forUs };
     const outlasting = this.#timeouts.all.map((us) => Math.ceil(1.25 * us));
     if (random.below(2) === 0) return { fault, forUs: random.pick([...lengthsUs, ...outlasting]) };
@@ -103,7 +114,7 @@ export class StepFaultChooser {
   }
 
   /** Favourites that suit no step of this test, such as resets without links, make room for others. */
-  #kindsFor(type: TestStepType): StepFaultKind[] {
+  #kindsFor(type: StepType): AimedFault[] {
     if (!this.#kinds.has(type)) {
       const types = [...this.#kinds.keys(), type];
       const used = this.#ranking

@@ -12,8 +12,10 @@ import type { Machine } from '../../world/machines/machine.ts';
 import { Envelope } from '../../world/network/envelope.ts';
 import { MessageKind, type Packet } from '../../world/network/packet.ts';
 import type { FaultKind } from '../../world/spec.ts';
-import { type ChosenFault, StepFaultChooser } from './chooser.ts';
-import type { TestStep, TestStepType } from './table.ts';
+import { after } from '../nemesis/script.ts';
+import { type ComingEffect, type PeerMessage, watchSteps } from '../nemesis/steps.ts';
+import type { StepType } from '../nemesis/table.ts';
+import { type ChosenFault, StepFaultChooser, type TestStep } from './chooser.ts';
 
 export interface PlannedStepFault extends ChosenFault {
   /** Its step, as in `n1 sends vote to n2`. */
@@ -67,12 +69,12 @@ export class StepFaults {
     this.#paceUs = plan?.paceUs ?? random.pick(pacesUs);
     this.#chooser = new StepFaultChooser(random, nemesis, kinds, isOpen(run.given, 'nemesis.targets'));
     world.observers.hearsAllData = true;
-    world.observers.subscribe({
+    watchSteps(world, {
       wait: (us) => this.#chooser.noteWait(us),
-      departure: (packet) => this.#sent(packet),
+      sent: (message) => this.#sent(message),
       ...(isMidTurn &&
         kinds.some((kind) => kind !== 'packet' && kind !== 'partition') && {
-          effect: (machine, kind) => this.#beforeEffect(machine, kind),
+          effect: (effect) => this.#beforeEffect(effect),
         }),
     });
   }
@@ -114,19 +116,17 @@ export class StepFaults {
       if (call + (planned.forCalls ?? -Infinity) !== this.#calls) continue;
       const earliestUs = started.line.atUs + (planned.fault.kind === 'partition' ? partitionUsMin : 0);
       if (earliestUs <= world.nowUs) faults.endNow(started);
-      else world.at(earliestUs, () => faults.endNow(started));
+      else after(world, earliestUs - world.nowUs, () => faults.endNow(started));
     }
   }
 
-  #sent(packet: Packet): void {
-    const { machines } = this.#run.world;
-    const [actor, to] = [machines[packet.from]!, machines[packet.to]!];
-    const step = { type: transportOf(packet), actor, message: { to, packet } };
+  #sent(message: PeerMessage): void {
+    const { from: actor, to, packet } = message;
+    const step = { type: transportOf(packet), actor, message };
     this.#step(`${actor.id} sends ${packet.kind.name} to ${to.id}`, packet.kind, step);
   }
 
-  /** @param kind the `MessageKind` of a message, or the name of an operation on files */
-  #beforeEffect(actor: Machine, kind: unknown): void {
+  #beforeEffect({ machine: actor, kind }: ComingEffect): void {
     if (kind instanceof MessageKind)
       this.#step(`${actor.id} is about to send ${kind.name}`, kind.name, { type: 'sending', actor });
     else this.#step(`${actor.id} is about to ${kind}`, kind, { type: 'write', actor });
@@ -158,11 +158,11 @@ export class StepFaults {
     // A fault of the network must catch the message. Only a kill can come between two effects of one turn.
     const isAtOnce = ['packet', 'partition', 'disk'].includes(fault.kind) || type === 'operation';
     if (isAtOnce || (fault.kind === 'kill' && (type === 'write' || type === 'sending'))) inject();
-    else world.at(world.nowUs, inject);
+    else after(world, 0, inject);
   }
 }
 
-function transportOf({ role, body, kind }: Packet): TestStepType {
+function transportOf({ role, body, kind }: Packet): StepType {
   if (body instanceof Envelope) return body.transport;
   if (kind.name.startsWith('tcp/')) return 'link';
   // The request of a protocol can be duplicated like any datagram, but a second answer would be ignored.

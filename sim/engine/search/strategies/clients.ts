@@ -2,17 +2,20 @@
  * Injects faults at clients while they are busy, and lets them have several calls in flight. A client library is part of its protocol: it may
  * write to a quorum, run the steps of a saga, or number its requests.
  */
-import type { RunContext, Strategy } from '../../run/strategy.ts';
+
+import type { Strategy } from '../../run/strategy.ts';
 import { systemKindOf } from '../../scenario/kind.ts';
 import { isOpen } from '../../scenario/open.ts';
-import type { Nemesis } from '../../world/faults/nemesis.ts';
 import type { Machine } from '../../world/machines/machine.ts';
-import { isWornOut, someOf } from './aim.ts';
-import { includingClients, overstaying, workloadOption } from './client-faults.ts';
-import { startServerFaults } from './server-faults.ts';
-import { planStop, type StoppingKind } from './stops.ts';
+import { build } from '../nemesis/faults.ts';
+import { someOf, startWithPartner } from '../nemesis/odds.ts';
+import { type NemesisRun, soon, withNemesis } from '../nemesis/script.ts';
+import { includingClients, overstaying, workloadOption } from '../nemesis/settings.ts';
+import { watchSteps } from '../nemesis/steps.ts';
+import { isWornOut, planStop, type StoppingKind } from '../nemesis/stops.ts';
 
-export const clients: Strategy = {
+/** @param partners the strategies that may aim the faults of servers meanwhile */
+export const clientsWith = (partners: readonly Strategy[]): Strategy => ({
   name: 'clients',
   about:
     'Clients crash, pause or are cut off in the middle of an operation, and have several calls in flight.',
@@ -25,15 +28,14 @@ export const clients: Strategy = {
     ...workloadOption('concurrency', [undefined, undefined, 2, 4], choices),
     ...overstaying(choices),
   ],
-  install(run) {
-    const { nemesis } = run;
-    if (nemesis === undefined) return;
-    targetBusyClients(run, nemesis);
-    startServerFaults(run, nemesis);
-  },
-};
+  install: withNemesis((run) => {
+    targetBusyClients(run);
+    startWithPartner(run, partners);
+  }),
+});
 
-function targetBusyClients({ world, faults }: RunContext, nemesis: Nemesis): void {
+function targetBusyClients(run: NemesisRun): void {
+  const { world, faults, nemesis } = run;
   const random = world.choices.stream('clients');
   const kinds = someOf<StoppingKind>(['kill', 'kill', 'pause', 'partition'], random);
   // In half of the runs, a crashed client is back at once, while its old messages are still under way.
@@ -41,18 +43,19 @@ function targetBusyClients({ world, faults }: RunContext, nemesis: Nemesis): voi
   const odds = [1, random.pick([6, 16, 40])] as const;
   const inject = (client: Machine, effects: number) => {
     if (!client.up || faults.down.has(client)) return;
-    const planned = planStop(client, random.pick(kinds), nemesis, world);
+    const planned = planStop(run, client, random.pick(kinds));
     if (planned === undefined) return;
     const { fault } = planned;
-    if (fault.kind !== 'kill') return world.at(world.nowUs + 1, () => nemesis.begin(planned));
+    if (fault.kind !== 'kill') return soon(world, () => nemesis.begin(planned));
     if (isWornOut(client, world)) return;
-    if (effects > 0) return nemesis.begin({ ...planned, fault: { ...fault, afterEffects: [effects] } });
-    world.at(world.nowUs + 1, () => nemesis.begin(restartsAtOnce ? { ...planned, lastsUs: 1 } : planned));
+    if (effects > 0)
+      return nemesis.begin({ ...planned, fault: build.crash([client], fault.storage, effects) });
+    soon(world, () => nemesis.begin(restartsAtOnce ? { ...planned, lastsUs: 1 } : planned));
   };
-  world.observers.subscribe({
+  watchSteps(world, {
     // A kill may come between the first messages of an operation, so that only some servers hear of it.
     operation(client, stage) {
-      if (random.chance(odds)) inject(world.machines[client]!, stage === 'invoke' ? random.below(3) : 0);
+      if (random.chance(odds)) inject(client, stage === 'invoke' ? random.below(3) : 0);
     },
     send(machine) {
       if (world.clientMachines.includes(machine) && random.chance(odds)) inject(machine, 0);

@@ -3,55 +3,44 @@
  * servers up, so they would never take down a coordinator together with a participant, or every machine of a small role.
  */
 
-import { drawable } from '../../kernel/choices.ts';
-import { createSetting } from '../../run/settings/chosen.ts';
+import { drawable, type RandomStream } from '../../kernel/choices.ts';
 import type { Strategy } from '../../run/strategy.ts';
-import { serverCount } from '../../scenario/hosts.ts';
-import { holdsObjects } from '../../scenario/machines/objects.ts';
-import { isOpen } from '../../scenario/open.ts';
-import { allowsFault } from '../../world/faults/permissions.ts';
-import { someOf, startFavouring } from './aim.ts';
-import { killOf } from './events/kill-moments.ts';
+import type { PlannedFault } from '../../world/faults/nemesis.ts';
+import type { Machine } from '../../world/machines/machine.ts';
+import type { FaultOf } from '../../world/spec.ts';
+import { build } from '../nemesis/faults.ts';
+import { someOf, startFavouring } from '../nemesis/odds.ts';
+import { type NemesisRun, next, play, type Script, withNemesis } from '../nemesis/script.ts';
+import { crashingSeveral, mayCrashSeveral } from '../nemesis/settings.ts';
+import { watchSteps } from '../nemesis/steps.ts';
 
 export const crashes: Strategy = {
   name: 'crashes',
   about: 'Several servers crash at the same moment, right after one of them has sent a message.',
-  appliesTo: ({ nemesis, machines = {}, nodes = {}, varied }) =>
-    nemesis !== undefined &&
-    allowsFault(nemesis, 'kill') &&
-    !nemesis.keepsMajority &&
-    isOpen({ varied }, 'nemesis.targets') &&
-    (serverCount({ nodes }) > 1 || holdsObjects(machines)),
-  settings({ given }) {
-    const targets = ['one', 'minority', 'majority', 'all'] as const;
-    const setting = createSetting('nemesis.targets', targets, { nemesis: { targets, down: 'none' } });
-    return crashes.appliesTo(given) ? [setting] : [];
-  },
-  install({ nemesis, world }) {
-    if (nemesis === undefined) return;
-    if (!nemesis.permissions.mayTargetAll) return nemesis.start();
-    const { serverMachines } = world;
-    startFavouring(nemesis, world, 'kill', (planned, random) => {
-      const { fault, lastsUs } = planned;
-      if (fault.kind !== 'kill') return;
-      const others = someOf(serverMachines, random);
-      let sendsLeft = random.below(8);
-      const unsubscribe = world.observers.subscribe({
-        send(sender) {
-          if (!serverMachines.includes(sender) || sendsLeft-- > 0) return;
-          unsubscribe();
-          const victims = serverMachines.filter((machine) => machine === sender || others.includes(machine));
-          const kill = killOf(fault, victims, fault.storage);
-          // If they stayed down as long as single servers do, the system would hardly ever work.
-          world.at(world.nowUs + 1, () =>
-            nemesis.begin({
-              ...planned,
-              fault: kill,
-              lastsUs: 1 + random.below(drawable(1 + Math.floor(lastsUs / 2))),
-            }),
-          );
-        },
-      });
-    });
-  },
+  appliesTo: mayCrashSeveral,
+  settings: ({ given }) => crashingSeveral(given),
+  install: withNemesis((run) => {
+    if (!run.nemesis.permissions.mayTargetAll) run.nemesis.start();
+    else
+      startFavouring(run, 'kill', (planned, random) => play(run.world, crashSeveral(run, planned, random)));
+  }),
 };
+
+function* crashSeveral({ world, nemesis }: NemesisRun, planned: PlannedFault, random: RandomStream): Script {
+  const { serverMachines } = world;
+  const others = someOf(serverMachines, random);
+  let sendsLeft = random.below(8);
+  const sender = yield* next<Machine>((end) =>
+    watchSteps(world, {
+      send: (machine) => serverMachines.includes(machine) && sendsLeft-- <= 0 && end(machine),
+    }),
+  );
+  const victims = serverMachines.filter((machine) => machine === sender || others.includes(machine));
+  // If they stayed down as long as single servers do, the system would hardly ever work.
+  const lastsUs = 1 + random.below(drawable(1 + Math.floor(planned.lastsUs / 2)));
+  nemesis.begin({
+    ...planned,
+    fault: build.crash(victims, (planned.fault as FaultOf<'kill'>).storage),
+    lastsUs,
+  });
+}

@@ -18,6 +18,8 @@ import type { Packet } from '../../world/network/packet.ts';
 import { aspects, labelSuffix, readPacketLabel } from '../../world/network/packet-draws.ts';
 import type { Storage } from '../../world/spec.ts';
 import type { World } from '../../world/world.ts';
+import { after } from '../nemesis/script.ts';
+import { watchSteps } from '../nemesis/steps.ts';
 
 export const faultFree: Strategy = {
   name: 'fault-free',
@@ -75,8 +77,8 @@ function offerCrashes({ world, scenario, nemesis, seed }: RunContext): void {
     usual,
     permissions?.allowsStorage('lose-all') ? crashes.indexOf('lose-all') : 0,
   );
-  world.observers.subscribe({
-    effect(machine) {
+  watchSteps(world, {
+    effect({ machine }) {
       if (world.nowUs >= scenario.durationUs || !world.serverMachines.includes(machine)) return;
       if (permissions?.mayTarget(machine) === false) return;
       const highest = machine.files.hasUnsynced ? withUnsynced : usual;
@@ -84,7 +86,7 @@ function offerCrashes({ world, scenario, nemesis, seed }: RunContext): void {
       const down = world.serverMachines.filter(({ up, boots }) => !up && boots > 0).length;
       if (storage === undefined || down >= (permissions?.downMax ?? Number.POSITIVE_INFINITY)) return;
       machine.kill(storage);
-      world.at(world.nowUs + withinOutage(downUs, scenario), () => world.restart(machine));
+      after(world, withinOutage(downUs, scenario), () => world.restart(machine));
     },
   });
 }
@@ -151,7 +153,7 @@ class Postponements implements EventOrder {
 
   constructor(world: World) {
     this.#world = world;
-    world.observers.subscribe({ turn: ({ index }) => this.#release(index) });
+    watchSteps(world, { turn: ({ index }) => this.#release(index) });
   }
 
   packetLatencyUs(latency: Sampler, drawn: number, packet: Packet, hash: number, ordinal: number): number {

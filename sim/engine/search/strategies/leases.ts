@@ -4,20 +4,34 @@
  *
  * A holder that was stopped may notice its loss by its own clock, and never ask its store. So the lock is also taken from holders that keep running.
  */
+
 import { isLong, type LockHold, type LockLog } from '../../../check/index.ts';
 import type { RandomStream } from '../../kernel/choices.ts';
 import { createSetting } from '../../run/settings/chosen.ts';
-import type { RunContext, Strategy } from '../../run/strategy.ts';
+import type { Strategy } from '../../run/strategy.ts';
 import { systemKindOf } from '../../scenario/kind.ts';
 import { formatDuration } from '../../scenario/notation/units.ts';
 import { writeDistribution } from '../../scenario/notation/write-values.ts';
 import { isOpen } from '../../scenario/open.ts';
 import type { StartedFault } from '../../world/faults/faults.ts';
-import type { Nemesis } from '../../world/faults/nemesis.ts';
 import { allowsFault } from '../../world/faults/permissions.ts';
 import type { Machine } from '../../world/machines/machine.ts';
-import type { Fault, FaultOf } from '../../world/spec.ts';
-import { includingClients } from './client-faults.ts';
+import type { Fault } from '../../world/spec.ts';
+import { build } from '../nemesis/faults.ts';
+import {
+  finishSafety,
+  hasTimeLeft,
+  holdSafety,
+  type NemesisRun,
+  next,
+  play,
+  type Script,
+  sleep,
+  soon,
+  withNemesis,
+} from '../nemesis/script.ts';
+import { includingClients } from '../nemesis/settings.ts';
+import { watchSteps } from '../nemesis/steps.ts';
 
 /** Longer than the usual default of a lease, which is up to half a minute. */
 const stopUsMin = 40_000_000;
@@ -67,215 +81,201 @@ export const leases: Strategy = {
       ...includingClients(scenario),
     ];
   },
-  install(run) {
-    const { nemesis, locks } = run;
-    if (nemesis === undefined) return;
-    if (locks === undefined || !leases.appliesTo(run.scenario)) return nemesis.start();
-    new HolderStops(run, nemesis, locks).start();
-  },
+  install: withNemesis((run) => {
+    if (run.locks === undefined || !leases.appliesTo(run.scenario)) run.nemesis.start();
+    else play(run.world, stopHolders(run, run.locks));
+  }),
 };
-
-/** A machine that is stopped, or is about to be. */
-interface Stop {
-  readonly machine: Machine;
-  readonly key: string;
-  /** Whether it goes on when a successor has released the lock, rather than when one has got it. */
-  readonly waitsForRelease: boolean;
-}
 
 /** A fault that may cost a running holder its lock. */
 interface Revocation {
   /** As a report lists it. */
   readonly name: string;
-  readonly fault: FaultOf<'clock' | 'kill'>;
+  readonly fault: Fault;
   readonly forUs: number;
 }
 
-class HolderStops {
-  readonly #run: RunContext;
-  readonly #nemesis: Nemesis;
-  readonly #locks: LockLog;
-  readonly #random: RandomStream;
-  #count = 0;
-  /** How many holds have been looked at. */
-  #seen = 0;
-  /** Whether a stop is planned, in force, or has only just ended. */
-  #isBusy = false;
-  /** The stop whose end has not been handled. The nemesis may have ended it already. */
-  #stop: StartedFault | undefined;
+/** A machine that is about to be stopped. */
+interface Stop {
+  readonly machine: Machine;
+  /** Whether it goes on when a successor has released the lock, rather than when one has got it. */
+  readonly waitsForRelease: boolean;
+}
+
+function* stopHolders(run: NemesisRun, locks: LockLog): Script {
+  const { world, nemesis, scenario, attacks } = run;
+  const random = world.choices.stream('leases');
+  const [mayPause, mayCutOff] = [
+    nemesis.permissions.allows('pause'),
+    nemesis.permissions.allows('partition', 'isolate'),
+  ];
   /** Those that are still to come. They follow the first stop. */
-  #revocations: Revocation[] | undefined;
-  /** A lock that lasts as long as its connection does. */
-  #survivesPauses = false;
-  /** What to do after the next turn of any machine, and before the next message or file operation. */
-  #onTurn: (() => void) | undefined;
-  #onEffect: ((machine: Machine) => void) | undefined;
+  let revocations: Revocation[] | undefined;
+  /** Whether the lock lasts as long as its connection does. */
+  let survivesPauses = false;
+  attacks.effective[stoppedHolder] = 0;
+  for (let count = 0; ;) {
+    const hold = yield* nextHold(run, locks, random);
+    revocations ??= revocationsFor(run, locks, hold, random);
+    for (const { name } of revocations) attacks.effective[name] ??= 0;
+    if (revocations.length > 0 && isLong(hold, locks.terms) && count > 0) {
+      const revocation = revocations.shift()!;
+      holdSafety(run);
+      revoke(run, revocation, hold, `revocation ${revocations.length}`);
+      yield sleep(revocation.forUs + locks.terms.holdUs);
+      continue;
+    }
 
-  constructor(run: RunContext, nemesis: Nemesis, locks: LockLog) {
-    this.#run = run;
-    this.#nemesis = nemesis;
-    this.#locks = locks;
-    this.#random = run.world.choices.stream('leases');
+    const stop = yield* awaitMoment(run, hold, count === 0, random);
+    if (stop === undefined) continue;
+    const isPause: boolean =
+      !mayCutOff || (mayPause && !survivesPauses && (count < stopsMin || random.below(4) > 0));
+    const fault: Fault = isPause ? build.pause(stop.machine) : build.isolate(stop.machine);
+    const started: StartedFault | undefined = hasTimeLeft(run)
+      ? nemesis.inject(fault, { label: `lease ${count + 1}` })
+      : undefined;
+    if (started === undefined) continue;
+    if (++count === 1) attacks.tried.push(stoppedHolder);
+    // From now on, the stops decide when the run ends.
+    holdSafety(run);
+    const isTakenOver: boolean = yield* awaitSuccessor(run, locks, hold.key, stop, started);
+    run.faults.endNow(started);
+    survivesPauses ||= !isTakenOver && count === 1;
+
+    // The next stop must not be an exemption for what the former holder does now.
+    yield sleep(locks.terms.holdUs);
+    // If nobody has taken over, the lock does not expire. A partition may still end it, but further stops would only take time.
+    const isInVain = !isTakenOver && !(isPause && mayCutOff);
+    const isEnough = isInVain || count >= (world.loop.event < eventsMax ? stopsMax : stopsMin);
+    if (isEnough && scenario.shortRunEvents !== undefined) finishSafety(run);
   }
+}
 
-  start(): void {
-    this.#run.attacks.effective[stoppedHolder] = 0;
-    this.#run.world.observers.subscribe({
-      effect: (machine) => this.#onEffect?.(machine),
-      turn: () => {
-        this.#onTurn?.();
-        for (const hold of this.#locks.holds.slice(this.#seen)) if (!this.#isBusy) this.#plan(hold);
-        this.#seen = this.#locks.holds.length;
+/** Waits for a hold that is worth a fault. Most of those are long. */
+function nextHold(
+  { world, nemesis }: NemesisRun,
+  { holds, terms }: LockLog,
+  random: RandomStream,
+): Script<LockHold> {
+  let seen = holds.length;
+  const isWorthIt = (hold: LockHold) =>
+    nemesis.permissions.mayTarget(world.machine(hold.machine)) &&
+    (isLong(hold, terms) || random.below(8) === 0);
+  const watchHolds = (end: (hold: LockHold) => void) =>
+    watchSteps(world, {
+      turn() {
+        const hold = holds.slice(seen).find(isWorthIt);
+        seen = holds.length;
+        if (hold !== undefined) end(hold);
       },
     });
-  }
+  return next(watchHolds, { isExact: true });
+}
 
-  #plan(hold: LockHold): void {
-    const { world, scenario } = this.#run;
-    const random = this.#random;
-    const { key } = hold;
-    const machine = world.machine(hold.machine);
-    const mayTarget = (target: Machine) => this.#nemesis.permissions.mayTarget(target);
-    if (!mayTarget(machine) || (!isLong(hold, this.#locks.terms) && random.below(8) > 0)) return;
-    this.#isBusy = true;
-    this.#revocations ??= this.#revocationsFor(hold);
-    for (const { name } of this.#revocations) this.#run.attacks.effective[name] ??= 0;
-    if (this.#revocations.length > 0 && isLong(hold, this.#locks.terms) && this.#count > 0) {
-      this.#revoke(this.#revocations.shift()!, hold);
-      return;
-    }
-    const isPair = scenario.workload.clients === 2;
-    const moment =
-      isPair || this.#count === 0 ? 'work' : random.pick(['work', 'release', 'acquire'] as const);
-    if (moment === 'work') {
-      const stop = { machine, key, waitsForRelease: isPair || random.below(4) === 0 };
-      world.at(world.nowUs + 1 + random.below(Math.max(1, hold.workUs)), () => {
-        if (hold.untilUs === undefined) this.#begin(stop);
-        else this.#isBusy = false;
-      });
-      return;
-    }
-    // Between two steps of a function: after the first one of `release`, or after the first that any client takes once the lock is free.
-    this.#onEffect = (acting) => {
-      if (hold.untilUs === undefined || acting.database !== undefined || !mayTarget(acting)) return;
-      const isDue = moment === 'release' ? acting === machine : hold.release?.toUs !== undefined;
-      if (!isDue && machine.up) return;
-      this.#onEffect = undefined;
-      world.at(world.nowUs + 1, () => this.#begin({ machine: acting, key, waitsForRelease: false }));
-    };
+/** Waits until the holder works, or a client is between two steps of a function. Undefined if the hold has ended before. */
+function* awaitMoment(
+  run: NemesisRun,
+  hold: LockHold,
+  isFirst: boolean,
+  random: RandomStream,
+): Script<Stop | undefined> {
+  const { world, nemesis, scenario } = run;
+  const holder = world.machine(hold.machine);
+  const isPair = scenario.workload.clients === 2;
+  const moment = isPair || isFirst ? 'work' : random.pick(['work', 'release', 'acquire'] as const);
+  if (moment === 'work') {
+    const waitsForRelease = isPair || random.below(4) === 0;
+    yield sleep(1 + random.below(Math.max(1, hold.workUs)));
+    return hold.untilUs === undefined ? { machine: holder, waitsForRelease } : undefined;
   }
+  // After the first step of `release`, or after the first that any client takes once the lock is free.
+  const isDue = (acting: Machine) =>
+    hold.untilUs !== undefined &&
+    acting.database === undefined &&
+    nemesis.permissions.mayTarget(acting) &&
+    (!holder.up || (moment === 'release' ? acting === holder : hold.release?.toUs !== undefined));
+  return yield* next<Stop>((end) =>
+    watchSteps(world, {
+      effect: ({ machine }) => isDue(machine) && end({ machine, waitsForRelease: false }),
+    }),
+  );
+}
 
-  /** The clock of a store jumps past the lease, and the store restarts. A token may come from a clock, so one is also set back. */
-  #revocationsFor({ machine, token }: LockHold): Revocation[] {
-    const { permissions, lastsUsMax } = this.#nemesis;
-    const { world, faults } = this.#run;
-    // If the holder is a server, then the other programs are its rivals.
-    const areStores =
-      !world.servers.includes(machine) && !world.serverMachines.some(({ database }) => database);
-    const stores = world.serverMachines.filter(
-      (each) => (areStores || each.database) && permissions.mayTarget(each),
-    );
-    const targets =
-      stores.length === 0 ? [] : [(faults.leader.among(stores) ?? this.#random.pick(stores)).id];
-    const { holdUs } = this.#locks.terms;
-    const jump = {
-      name: 'clock of a store jumps',
-      fault: { kind: 'clock', targets, offsetUs: lastsUsMax },
-      forUs: revocationUs,
-    } as const;
-    const kill = { kind: 'kill', targets, storage: permissions.storage('keep') } as const;
-    const stepBack = {
-      kind: 'clock',
-      targets: token === undefined ? [] : [machine],
-      offsetUs: -lastsUsMax,
-    } as const;
-    const revocations = [
-      // A lock on a quorum of stores must do without one of them for a whole hold, with all of its renewals.
-      ...(stores.length > 2
-        ? [{ name: 'store down for a whole hold', fault: kill, forUs: Math.min(holdUs, lastsUsMax) }]
-        : []),
-      jump,
-      // A clock that is set back must stay so until its machine has been granted the lock again.
-      { name: 'clock of a holder set back', fault: stepBack, forUs: 2 * holdUs },
-      // Another client must happen to ask before the holder next renews the lock.
-      jump,
-      { name: 'store restarts during a hold', fault: kill, forUs: revocationUs },
-    ];
-    return revocations.filter(
-      ({ fault }) =>
-        fault.targets.length > 0 &&
-        permissions.allows(fault.kind, fault.kind === 'clock' ? 'offset' : undefined),
-    );
-  }
-
-  #revoke({ name, fault, forUs }: Revocation, hold: LockHold): void {
-    const { world, phases, attacks } = this.#run;
-    const { holdUs } = this.#locks.terms;
-    const label = `revocation ${this.#revocations!.length}`;
-    if (world.nowUs + forUs < this.#nemesis.untilUs - 1)
-      world.at(world.nowUs + 1, () => {
-        const isHeld = hold.untilUs === undefined;
-        attacks.tried.push(name);
-        if (this.#nemesis.inject(fault, { label, forUs }) && isHeld) attacks.effective[name]! += 1;
-      });
-    world.at(world.nowUs + forUs + holdUs, () => {
-      this.#isBusy = false;
+/** Waits for as long as a fault may last. Returns whether another client has got the lock in that time. */
+function* awaitSuccessor(
+  run: NemesisRun,
+  { holds, terms }: LockLog,
+  key: string,
+  stop: Stop,
+  started: StartedFault,
+): Script<boolean> {
+  const { world, nemesis, attacks } = run;
+  const first = holds.length;
+  let isTakenOver = false;
+  const watchHolds = (end: () => void) =>
+    watchSteps(world, {
+      turn() {
+        const successor = holds.slice(first).findLast((hold) => hold.key === key);
+        if (successor === undefined || isTakenOver) return;
+        if (stop.waitsForRelease ? successor.release?.toUs === undefined : !isLong(successor, terms)) return;
+        isTakenOver = true;
+        if (started.endedUs === undefined) attacks.effective[stoppedHolder]! += 1;
+        soon(world, end);
+      },
     });
-    phases.safetyEndUsMin = phases.safetyEndUs;
-  }
+  yield { on: watchHolds, ...sleep(Math.min(nemesis.lastsUsMax, nemesis.untilUs - 1 - world.nowUs)) };
+  return isTakenOver;
+}
 
-  #begin({ machine, key, waitsForRelease }: Stop): void {
-    const { world, phases } = this.#run;
-    const { permissions, untilUs, lastsUsMax } = this.#nemesis;
-    const targets = [machine.id];
-    const isPause =
-      !permissions.allows('partition', 'isolate') ||
-      (permissions.allows('pause') &&
-        !this.#survivesPauses &&
-        (this.#count < stopsMin || this.#random.below(4) > 0));
-    const fault: Fault = isPause
-      ? { kind: 'pause', targets }
-      : { kind: 'partition', shape: 'isolate', targets };
-    const options = { label: `lease ${this.#count + 1}` };
-    const started = world.nowUs < untilUs - 1 ? this.#nemesis.inject(fault, options) : undefined;
-    this.#isBusy = started !== undefined;
-    if (started === undefined) return;
-    if (this.#count === 0) this.#run.attacks.tried.push(stoppedHolder);
-    this.#count += 1;
-    // From now on, the stops decide when the run ends.
-    phases.safetyEndUsMin = phases.safetyEndUs;
-    this.#stop = started;
-    world.at(Math.min(world.nowUs + lastsUsMax, untilUs - 1), () => this.#end(started));
-    const { holds, terms } = this.#locks;
-    const first = holds.length;
-    this.#onTurn = () => {
-      const successor = holds.slice(first).findLast((hold) => hold.key === key);
-      if (successor === undefined) return;
-      if (waitsForRelease ? successor.release?.toUs === undefined : !isLong(successor, terms)) return;
-      this.#onTurn = undefined;
-      if (started.endedUs === undefined) this.#run.attacks.effective[stoppedHolder]! += 1;
-      world.at(world.nowUs + 1, () => this.#end(started));
-    };
-  }
+/** The clock of a store jumps past the lease, and the store restarts. A token may come from a clock, so one is also set back. */
+function revocationsFor(
+  run: NemesisRun,
+  { terms: { holdUs } }: LockLog,
+  { machine, token }: LockHold,
+  random: RandomStream,
+): Revocation[] {
+  const { world, faults, nemesis } = run;
+  const { permissions, lastsUsMax } = nemesis;
+  // If the holder is a server, then the other programs are its rivals.
+  const areStores =
+    !world.servers.includes(machine) && !world.serverMachines.some(({ database }) => database);
+  const stores = world.serverMachines.filter(
+    (each) => (areStores || each.database) && permissions.mayTarget(each),
+  );
+  const store = stores.length === 0 ? undefined : (faults.leader.among(stores) ?? random.pick(stores));
+  const kill = store && build.kill(store, 'keep');
+  const jump = {
+    name: 'clock of a store jumps',
+    fault: store && build.clockJump(store, lastsUsMax),
+    forUs: revocationUs,
+  };
+  const stepBack = token === undefined ? undefined : build.clockJump([machine], -lastsUsMax);
+  return [
+    // A lock on a quorum of stores must do without one of them for a whole hold, with all of its renewals.
+    {
+      name: 'store down for a whole hold',
+      fault: stores.length > 2 ? kill : undefined,
+      forUs: Math.min(holdUs, lastsUsMax),
+    },
+    jump,
+    // A clock that is set back must stay so until its machine has been granted the lock again.
+    { name: 'clock of a holder set back', fault: stepBack, forUs: 2 * holdUs },
+    // Another client must happen to ask before the holder next renews the lock.
+    jump,
+    { name: 'store restarts during a hold', fault: kill, forUs: revocationUs },
+  ].flatMap(({ fault, ...rest }) => (fault && nemesis.allows(fault) ? { ...rest, fault } : []));
+}
 
-  #end(started: StartedFault): void {
-    const { world, faults, phases, scenario } = this.#run;
-    if (started !== this.#stop) return;
-    this.#stop = undefined;
-    faults.endNow(started);
-    // If nobody has taken over by now, the lock does not expire. A partition may still end it, but further stops would only take time.
-    const mayCutOff =
-      started.line.fault.kind === 'pause' && this.#nemesis.permissions.allows('partition', 'isolate');
-    const isInVain = this.#onTurn !== undefined && !mayCutOff;
-    this.#survivesPauses ||= this.#onTurn !== undefined && this.#count === 1;
-    this.#onTurn = undefined;
-    // The next stop must not be an exemption for what the former holder does now.
-    world.at(world.nowUs + this.#locks.terms.holdUs, () => {
-      this.#isBusy = false;
-      const isEnough = isInVain || this.#count >= (world.loop.event < eventsMax ? stopsMax : stopsMin);
-      if (!isEnough || scenario.shortRunEvents === undefined) return;
-      phases.safetyEndUsMin = 0;
-      phases.endSafetyAt(world.nowUs + 2);
-    });
-  }
+function revoke(
+  { world, nemesis, attacks }: NemesisRun,
+  { name, fault, forUs }: Revocation,
+  hold: LockHold,
+  label: string,
+): void {
+  if (world.nowUs + forUs >= nemesis.untilUs - 1) return;
+  soon(world, () => {
+    const isHeld = hold.untilUs === undefined;
+    attacks.tried.push(name);
+    if (nemesis.inject(fault, { label, forUs }) && isHeld) attacks.effective[name]! += 1;
+  });
 }

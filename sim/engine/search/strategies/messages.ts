@@ -6,8 +6,9 @@
 import type { Strategy } from '../../run/strategy.ts';
 import { systemKindOf } from '../../scenario/kind.ts';
 import { allowsFault } from '../../world/faults/permissions.ts';
-import { someOf, startThinned } from './aim.ts';
-import { allowedFates, MessageFaults, spans } from './message-faults.ts';
+import { allowedFates, MessageFaults, spans } from '../nemesis/message-faults.ts';
+import { someOf, startThinned } from '../nemesis/odds.ts';
+import { withNemesis } from '../nemesis/script.ts';
 
 export const messages: Strategy = {
   name: 'messages',
@@ -17,16 +18,10 @@ export const messages: Strategy = {
     nemesis !== undefined &&
     (allowsFault(nemesis, 'packet') || allowsFault(nemesis, 'kill')),
   contention: [1, 6],
-  install(run) {
-    const { world, nemesis } = run;
-    if (nemesis === undefined) return;
-    const random = world.choices.stream('messages');
-    startThinned(nemesis, world, random.pick([4, 2, 1]));
-    const style = {
-      fates: someOf(allowedFates(nemesis), random),
-      spans: someOf(spans, random),
-      isolates: true,
-    };
-    new MessageFaults(run, nemesis, style).hitRareKinds();
-  },
+  install: withNemesis((run) => {
+    const random = run.world.choices.stream('messages');
+    startThinned(run, random.pick([4, 2, 1]));
+    const fates = someOf(allowedFates(run.nemesis), random);
+    new MessageFaults(run, { fates, spans: someOf(spans, random), isolates: true }).hitRareKinds();
+  }),
 };

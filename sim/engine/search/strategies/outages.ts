@@ -4,7 +4,8 @@
  *
  * A timeout that is only compared with a clock cannot be measured. So half of the seeds try lengths that are common in production.
  */
-import type { Choices, RandomStream } from '../../kernel/choices.ts';
+
+import type { Choices } from '../../kernel/choices.ts';
 import { type Calibration, knownTimeouts } from '../../run/settings/calibration.ts';
 import { createSetting } from '../../run/settings/chosen.ts';
 import { commonTimeoutsUs, mayBeSlow, rateOf, stopAfter, timeoutUsMax } from '../../run/settings/slow.ts';
@@ -13,13 +14,12 @@ import { formatDuration, rounded } from '../../scenario/notation/units.ts';
 import { writeDistribution } from '../../scenario/notation/write-values.ts';
 import type { Scenario } from '../../scenario/scenario.ts';
 import { medianUs } from '../../world/distribution.ts';
-import type { Nemesis } from '../../world/faults/nemesis.ts';
 import type { Machine } from '../../world/machines/machine.ts';
-import type { World } from '../../world/world.ts';
-import { restartInstantly, startThinned } from './aim.ts';
-import { includingClients, overstaying } from './client-faults.ts';
-import { hasStandingErrors, standingErrors } from './clocks.ts';
-import { planStop, type StoppingKind } from './stops.ts';
+import { startThinned } from '../nemesis/odds.ts';
+import { after, type NemesisRun, next, play, type Script, sleep, withNemesis } from '../nemesis/script.ts';
+import { hasStandingErrors, includingClients, overstaying, standingErrors } from '../nemesis/settings.ts';
+import { watchSteps } from '../nemesis/steps.ts';
+import { planStop, restartInstantly, type StoppingKind } from '../nemesis/stops.ts';
 
 /** An outage lasts up to this many times the timeout that it is meant to outlast. Then a lease can run out twice. */
 const factorMax = 2.5;
@@ -69,14 +69,14 @@ export const outages: Strategy = {
       ...overstaying(choices),
     ];
   },
-  install({ nemesis, world, settings }) {
-    if (nemesis === undefined) return;
+  install: withNemesis((run) => {
+    const { nemesis, world, settings } = run;
     const lasts = settings.find(({ path }) => path === 'nemesis.lasts')?.changes.nemesis?.lasts;
     if (lasts?.dist !== 'exponential' || lasts.maxUs === undefined) return nemesis.start();
-    new Outages(world, nemesis, lasts.maxUs / factorMax).start();
+    causeOutages(run, lasts.maxUs / factorMax);
     const quarters = world.choices.stream('outages with other faults').pick([0, 0, 2, 4]);
-    startThinned(nemesis, world, quarters, hasStandingErrors(settings) ? 'clock' : undefined);
-  },
+    startThinned(run, quarters, hasStandingErrors(settings) ? 'clock' : undefined);
+  }),
 };
 
 function drawTimeoutUs({ nemesis }: Scenario, calibration: Calibration, choices: Choices): number {
@@ -93,138 +93,96 @@ function drawTimeoutUs({ nemesis }: Scenario, calibration: Calibration, choices:
   return Math.min(random.pick(random.pick(lists)), nemesis!.outageUsMax ?? Number.POSITIVE_INFINITY);
 }
 
-/** One outage follows the other, with a pause in which the system works. */
-class Outages {
-  readonly #world: World;
-  readonly #nemesis: Nemesis;
-  readonly #timeoutUs: number;
-  readonly #random: RandomStream;
-  readonly #kinds: readonly StoppingKind[];
-  #hasLeases = false;
-  #restarts = 0;
+function causeOutages(run: NemesisRun, timeoutUs: number): void {
+  const { world, nemesis } = run;
+  const random = world.choices.stream('outages');
+  const kinds = (['partition', 'pause', 'kill'] as const).filter((kind) => nemesis.permissions.allows(kind));
+  const firstTarget = (machines: readonly Machine[]) =>
+    machines.find((machine) => nemesis.permissions.mayTarget(machine));
+  let [hasLeases, restarts] = [false, 0];
 
-  constructor(world: World, nemesis: Nemesis, timeoutUs: number) {
-    this.#world = world;
-    this.#nemesis = nemesis;
-    this.#timeoutUs = timeoutUs;
-    this.#random = world.choices.stream('outages');
-    this.#kinds = (['partition', 'pause', 'kill'] as const).filter((kind) =>
-      nemesis.permissions.allows(kind),
-    );
-  }
-
-  start(): void {
-    this.#world.observers.subscribe({
-      lease: () => {
-        this.#hasLeases = true;
-      },
-    });
-    if (this.#kinds.length === 0) return;
-    this.#nemesis.warmUp.afterwards(() => {
-      this.#injectAfter(0);
-      if (this.#random.below(2) === 0) this.#keepInterrupting();
-    });
-  }
-
-  #injectAfter(us: number): void {
-    const [world, random] = [this.#world, this.#random];
-    const atUs = world.nowUs + us + Math.ceil((this.#timeoutUs * (10 + random.below(50))) / 100);
-    if (atUs >= this.#nemesis.untilUs) return;
-    const inject = (machine: Machine | undefined, kind: StoppingKind) => {
-      const lastsUs = Math.round(this.#timeoutUs * random.pick([1.1, 1.1, 1.3, 1.6, factorMax]));
-      if (!this.#stop(machine, kind, lastsUs)) return this.#injectAfter(0);
-      world.at(world.nowUs + Math.max(0, lastsUs - beforeReturnUs), () => this.#beforeReturn(machine));
-      this.#injectAfter(lastsUs);
-    };
-    world.at(atUs, () => {
-      const kind = random.pick(this.#kinds);
-      if (!this.#hasLeases || random.below(2) === 0) this.#awaitMessage((machine) => inject(machine, kind));
+  /** One outage follows the other, with a pause in which the system works. */
+  function* longOutages(): Script {
+    for (let lastsUs = 0; ;) {
+      const pauseUs = lastsUs + Math.ceil((timeoutUs * (10 + random.below(50))) / 100);
+      if (world.nowUs + pauseUs >= nemesis.untilUs) return;
+      yield sleep(pauseUs);
+      const kind = random.pick(kinds);
+      const isHolder = hasLeases && random.below(2) > 0;
+      const machine = yield* isHolder ? workingHolder() : busyMachine();
       // Only a holder that is paused goes on as if nothing had happened.
-      else
-        this.#awaitHolder((machine) =>
-          inject(machine, this.#kinds.includes('pause') && random.below(2) === 0 ? 'pause' : kind),
-        );
-    });
+      const isPaused = isHolder && kinds.includes('pause') && random.below(2) === 0;
+      lastsUs = Math.round(timeoutUs * random.pick([1.1, 1.1, 1.3, 1.6, factorMax]));
+      if (!stop(machine, isPaused ? 'pause' : kind, lastsUs)) lastsUs = 0;
+      else after(world, Math.max(0, lastsUs - beforeReturnUs), () => beforeReturn(machine));
+    }
   }
 
   /** Stops machines for a part of the timeout, so that they count it from a later moment than the others do. */
-  #keepInterrupting(): void {
-    const random = this.#random;
-    this.#awaitMessage((machine) => {
-      const lastsUs = Math.ceil(this.#timeoutUs * random.pick([0.05, 0.2, 0.5]));
-      this.#stop(machine, random.pick(this.#kinds), lastsUs);
-      const nextUs = this.#world.nowUs + 2 * lastsUs;
-      if (nextUs < this.#nemesis.untilUs) this.#world.at(nextUs, () => this.#keepInterrupting());
-    });
+  function* interruptions(): Script {
+    for (;;) {
+      const machine = yield* busyMachine();
+      const lastsUs = Math.ceil(timeoutUs * random.pick([0.05, 0.2, 0.5]));
+      stop(machine, random.pick(kinds), lastsUs);
+      if (world.nowUs + 2 * lastsUs >= nemesis.untilUs) return;
+      yield sleep(2 * lastsUs);
+    }
   }
 
   /** Waits until a client has got a lock, and works under it. */
-  #awaitHolder(inject: (holder: Machine | undefined) => void): void {
-    const world = this.#world;
-    const unsubscribe = world.observers.subscribe({
-      lease: (client) => {
-        unsubscribe();
-        world.at(world.nowUs + 1 + this.#random.below(holderWorkUs), () =>
-          inject(this.#firstTarget([client])),
-        );
-      },
-    });
+  function* workingHolder(): Script<Machine | undefined> {
+    const holder = yield* next<Machine>((end) => watchSteps(world, { lease: end }), { isExact: true });
+    yield sleep(1 + random.below(holderWorkUs));
+    return firstTarget([holder]);
   }
 
-  /** Waits for one of the first messages of an operation, to inject a fault at its sender or receiver. At a random time, slow clients would be idle. */
-  #awaitMessage(inject: (machine: Machine | undefined) => void): void {
-    const world = this.#world;
-    let [hasBegun, isOver] = [false, false];
-    let messagesLeft = this.#random.below(this.#random.pick([2, 6, 12]));
-    const finish = (machines: readonly number[]) => {
-      if (isOver) return;
-      isOver = true;
-      unsubscribe();
-      world.at(world.nowUs + 1, () => inject(this.#firstTarget(this.#random.shuffled(machines))));
-    };
-    const unsubscribe = world.observers.subscribe({
-      operation(_, stage) {
-        hasBegun ||= stage === 'invoke';
-      },
-      departure({ from, to }) {
-        if (hasBegun && messagesLeft-- <= 0) finish([from, to]);
-      },
-    });
+  /** Waits for one of the first messages of an operation, and returns its sender or receiver. At a random time, slow clients would be idle. */
+  function* busyMachine(): Script<Machine | undefined> {
+    let hasBegun = false;
+    let messagesLeft = random.below(random.pick([2, 6, 12]));
+    const watchMessages = (end: (ends: Machine[]) => void) =>
+      watchSteps(world, {
+        operation(_, stage) {
+          hasBegun ||= stage === 'invoke';
+        },
+        sent: ({ from, to }) => hasBegun && messagesLeft-- <= 0 && end([from, to]),
+      });
     // A system may have no clients, or send nothing for them.
-    world.at(world.nowUs + Math.ceil(this.#timeoutUs), () => finish([]));
-  }
-
-  #firstTarget(indices: readonly number[]): Machine | undefined {
-    const machines = indices.map((index) => this.#world.machines[index]!);
-    return machines.find((machine) => this.#nemesis.permissions.mayTarget(machine));
+    return firstTarget(random.shuffled((yield* next(watchMessages, { us: timeoutUs })) ?? []));
   }
 
   /**
    * Returns false if the nemesis may not do that.
    * @param machine by default, the nemesis chooses
    */
-  #stop(machine: Machine | undefined, kind: StoppingKind, lastsUs: number): boolean {
-    const nemesis = this.#nemesis;
-    const planned = machine
-      ? planStop(machine, kind, nemesis, this.#world)
-      : nemesis.plan(nemesis.draftOf(kind)!);
+  function stop(machine: Machine | undefined, kind: StoppingKind, lastsUs: number): boolean {
+    const planned = machine ? planStop(run, machine, kind) : nemesis.plan(nemesis.draftOf(kind)!);
     if (planned !== undefined) nemesis.begin({ ...planned, lastsUs });
     return planned !== undefined;
   }
 
   /** Makes the machine that comes back matter: the others forget what they have not stored, or one of them stops in its place. */
-  #beforeReturn(returning: Machine | undefined): void {
-    const [world, random] = [this.#world, this.#random];
+  function beforeReturn(returning: Machine | undefined): void {
     const others = world.serverMachines.filter((machine) => machine !== returning);
     const choice = others.length === 0 ? 'nothing' : random.pick(['nothing', 'restarts', 'stop'] as const);
-    if (choice === 'stop') {
-      const stop = () =>
-        this.#stop(random.pick(others), random.pick(this.#kinds), Math.ceil(this.#timeoutUs / 3));
-      world.at(world.nowUs + beforeReturnUs + 1, stop);
-    }
+    if (choice === 'stop')
+      after(world, beforeReturnUs + 1, () =>
+        stop(random.pick(others), random.pick(kinds), Math.ceil(timeoutUs / 3)),
+      );
     for (const [place, other] of (choice === 'restarts' ? others : []).entries()) {
-      const label = `outage restart ${++this.#restarts}`;
-      world.at(world.nowUs + 1000 * place, () => restartInstantly(other, label, this.#nemesis, world));
+      const label = `outage restart ${++restarts}`;
+      after(world, 1000 * place, () => restartInstantly(run, other, label));
     }
   }
+
+  if (kinds.length === 0) return;
+  watchSteps(world, {
+    lease() {
+      hasLeases = true;
+    },
+  });
+  nemesis.warmUp.afterwards(() => {
+    play(world, longOutages());
+    if (random.below(2) === 0) play(world, interruptions());
+  });
 }

@@ -6,13 +6,15 @@
  * An activity is the disk of a machine, or a group of messages. The lower its priority, the longer each of its steps takes. Timers
  * still fire on time, so the paper's bound on the probability of finding a bug does not apply.
  */
+
 import type { Phases } from '../../run/phases/phases.ts';
 import type { Strategy } from '../../run/strategy.ts';
 import type { Sampler } from '../../world/distribution.ts';
 import { type EventOrder, longest } from '../../world/event-order.ts';
 import type { Packet } from '../../world/network/packet.ts';
 import type { World } from '../../world/world.ts';
-import { starveMessages } from './starvation.ts';
+import { holdSafety, play, type Script, sleep, withNemesis } from '../nemesis/script.ts';
+import { starveMessages } from '../nemesis/starvation.ts';
 
 export const priorities: Strategy = {
   name: 'priorities',
@@ -24,7 +26,7 @@ export const priorities: Strategy = {
     const { world, nemesis } = run;
     world.order = new Priorities(world, run.phases);
     nemesis?.start();
-    if (nemesis !== undefined) starveMessages(run, nemesis);
+    withNemesis(starveMessages)(run);
   },
 };
 
@@ -63,7 +65,7 @@ export class Priorities implements EventOrder {
     this.#world = world;
     this.#phases = phases;
     this.#groupOf = world.choices.stream('priority groups').pick(groupings);
-    this.#scheduleChange();
+    play(world, this.#changes());
   }
 
   packetLatencyUs(latency: Sampler, drawn: number, { from, to, kind }: Packet, hash: number): number {
@@ -85,7 +87,7 @@ export class Priorities implements EventOrder {
     const [{ nowUs }, phases] = [this.#world, this.#phases];
     const leastUs = latency.sample(activity === this.#lowest ? longest : activity.latency);
     const dueUs = Math.min(nowUs + Math.min(leastUs, slowestUs), phases.safetyEndUs);
-    phases.safetyEndUsMin = Math.max(phases.safetyEndUsMin, dueUs);
+    holdSafety({ phases }, dueUs);
     // Steps that are late by chance stay late, or the messages of one activity would never overtake each other.
     return Math.max(latency.sample(drawn), dueUs - nowUs);
   }
@@ -99,14 +101,13 @@ export class Priorities implements EventOrder {
     return activity;
   }
 
-  #scheduleChange(): void {
+  *#changes(): Script {
     const world = this.#world;
-    const atUs = world.nowUs + gapUsMax - world.choices.below(gapUsMax, 'priority change');
-    world.at(atUs, () => {
+    for (;;) {
+      yield sleep(gapUsMax - world.choices.below(gapUsMax, 'priority change'));
       // The end of the safety phase cannot be checked in advance, because a warm-up moves it.
-      if (atUs >= this.#phases.safetyEndUs) return;
+      if (world.nowUs >= this.#phases.safetyEndUs) return;
       this.#lowest = world.choices.stream('lowest priority').pick([undefined, ...this.#byName.values()]);
-      this.#scheduleChange();
-    });
+    }
   }
 }

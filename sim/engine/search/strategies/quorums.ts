@@ -8,11 +8,13 @@ import type { Strategy } from '../../run/strategy.ts';
 import { replicasAmong } from '../../scenario/hosts.ts';
 import { systemKindOf } from '../../scenario/kind.ts';
 import { allowsFault } from '../../world/faults/permissions.ts';
-import type { Packet } from '../../world/network/packet.ts';
 import type { World } from '../../world/world.ts';
-import { restartAfterSending, startThinned } from './aim.ts';
-import { allowedFates, type Fate, type FaultSpan, MessageFaults } from './message-faults.ts';
-import { starveMessages } from './starvation.ts';
+import { type Fate, type FaultSpan, MessageFaults } from '../nemesis/message-faults.ts';
+import { startThinned } from '../nemesis/odds.ts';
+import { withNemesis } from '../nemesis/script.ts';
+import { starveMessages } from '../nemesis/starvation.ts';
+import { isReply, type PeerMessage, watchSteps } from '../nemesis/steps.ts';
+import { restartAfterSending } from '../nemesis/stops.ts';
 
 export const quorums: Strategy = {
   name: 'quorums',
@@ -22,27 +24,20 @@ export const quorums: Strategy = {
     nemesis !== undefined &&
     (allowsFault(nemesis, 'packet', 'loss') || allowsFault(nemesis, 'packet', 'delay')),
   contention: [1, 2],
-  install(run) {
-    const { world, nemesis } = run;
-    if (nemesis === undefined) return;
+  install: withNemesis((run) => {
+    const { world } = run;
     const random = world.choices.stream('quorums');
     const replicas = new Set(replicasAmong(world).map((id) => world.indexOf(id)));
     const spare = Math.floor((replicas.size - 1) / 2);
-    startThinned(nemesis, world, spare === 0 ? 4 : random.pick([0, 1, 2]));
-    const allowed = allowedFates(nemesis);
-    const fates = random.pick(fateMixes).filter((fate) => allowed.includes(fate));
-    const faults = new MessageFaults(run, nemesis, {
-      fates,
-      spans: random.pick(spanMixes),
-      isolates: false,
+    startThinned(run, spare === 0 ? 4 : random.pick([0, 1, 2]));
+    const faults = new MessageFaults(run, { fates: random.pick(fateMixes), spans: random.pick(spanMixes) });
+    onBroadcast(world, replicas, (messages) => {
+      for (const message of random.shuffled(messages).slice(0, spare)) faults.hit(message);
     });
-    onBroadcast(world, replicas, (packets) => {
-      for (const packet of random.shuffled(packets).slice(0, spare)) faults.hit(packet);
-    });
-    if (random.below(3) === 2) starveMessages(run, nemesis);
+    if (random.below(3) === 2) starveMessages(run);
     const every = random.pick([0, 0, 8, 24]);
-    if (every > 0) restartAfterSending(world, nemesis, every, ({ index }) => replicas.has(index));
-  },
+    if (every > 0) restartAfterSending(run, every, ({ index }) => replicas.has(index));
+  }),
 };
 
 const fateMixes: readonly (readonly Fate[])[] = [
@@ -60,23 +55,26 @@ const broadcastUsMax = 1000;
 function onBroadcast(
   world: World,
   replicas: ReadonlySet<number>,
-  task: (packets: readonly Packet[]) => void,
+  task: (messages: readonly PeerMessage[]) => void,
 ): void {
-  const latest = new Map<string | undefined, { readonly packets: Packet[]; readonly untilUs: number }>();
-  world.observers.subscribe({
-    departure(packet) {
-      const { role, kind, from, to, carrier } = packet;
-      if ((role !== 'send' && role !== 'call') || !replicas.has(to)) return;
+  const latest = new Map<
+    string | undefined,
+    { readonly messages: PeerMessage[]; readonly untilUs: number }
+  >();
+  watchSteps(world, {
+    sent(message) {
+      const { kind, from, to, carrier } = message.packet;
+      if (isReply(message.packet) || !replicas.has(to)) return;
       const source = carrier && `${from} ${kind.number}`;
       let broadcast = latest.get(source);
-      const first = broadcast?.packets[0];
+      const first = broadcast?.messages[0]?.packet;
       if (first?.kind !== kind || first.from !== from || world.nowUs > broadcast!.untilUs) {
-        broadcast = { packets: [], untilUs: world.nowUs + (carrier ? broadcastUsMax : 0) };
+        broadcast = { messages: [], untilUs: world.nowUs + (carrier ? broadcastUsMax : 0) };
         latest.set(source, broadcast);
       }
-      const { packets } = broadcast!;
-      packets.push(packet);
-      if (packets.length === replicas.size - Number(replicas.has(from))) task(packets);
+      const { messages } = broadcast!;
+      messages.push(message);
+      if (messages.length === replicas.size - Number(replicas.has(from))) task(messages);
     },
   });
 }

@@ -4,12 +4,15 @@
  *
  * No packet is lost in these runs, so both ends learn of each reset. Connections that only one end has given up come from power failures.
  */
+
 import type { Ratio } from '../../../../protocols/host.ts';
 import { createSetting } from '../../run/settings/chosen.ts';
 import type { Strategy } from '../../run/strategy.ts';
 import { systemKindOf } from '../../scenario/kind.ts';
 import { medianUs } from '../../world/distribution.ts';
 import { allowsFault } from '../../world/faults/permissions.ts';
+import { soon, withNemesis } from '../nemesis/script.ts';
+import { watchSteps } from '../nemesis/steps.ts';
 
 /** The odds that a packet finds its connection reset. */
 const oddsChoices: readonly Ratio[] = [
@@ -27,8 +30,7 @@ export const resets: Strategy = {
     allowsFault(nemesis, 'packet', 'reset') &&
     (systemKindOf(system).isClusterOfPrograms || network?.transport === 'stream'),
   settings: () => [createSetting('network.loss', '0%', { network: { loss: [0, 1] } })],
-  install({ nemesis, world, scenario }) {
-    if (nemesis === undefined) return;
+  install: withNemesis(({ nemesis, world, scenario }) => {
     if (!resets.appliesTo(scenario)) return nemesis.start();
     const random = world.choices.stream('resets');
     const reset = (odds: Ratio, lastsUs: number) => {
@@ -46,10 +48,10 @@ export const resets: Strategy = {
     // At a random time, most connections are idle. These resets meet the messages of an operation.
     const odds = [1, random.pick([4, 8, 16])] as const;
     const spanUs = 1 + 4 * medianUs(scenario.network.latency);
-    world.observers.subscribe({
+    watchSteps(world, {
       operation(_, stage) {
-        if (stage === 'invoke' && random.chance(odds)) world.at(world.nowUs + 1, () => reset([1, 1], spanUs));
+        if (stage === 'invoke' && random.chance(odds)) soon(world, () => reset([1, 1], spanUs));
       },
     });
-  },
+  }),
 };

@@ -3,10 +3,15 @@
  * stalls for longer than any check waits. Nothing else goes wrong in such a run, and databases keep their time: otherwise, a correct system
  * could be left waiting for the expiry of a lock whose holder has crashed.
  */
+
 import type { Strategy } from '../../run/strategy.ts';
 import { isOpen } from '../../scenario/open.ts';
 import { allowsFault } from '../../world/faults/permissions.ts';
-import { includingClients } from './client-faults.ts';
+import type { Machine } from '../../world/machines/machine.ts';
+import { build } from '../nemesis/faults.ts';
+import { soon, withNemesis } from '../nemesis/script.ts';
+import { includingClients } from '../nemesis/settings.ts';
+import { watchSteps } from '../nemesis/steps.ts';
 
 const offsetUs = -6 * 3_600_000_000;
 /** After how many successful operations the step comes. By then, programs have noted the time, and operations are known to work. */
@@ -29,32 +34,27 @@ export const stepBack: Strategy = {
   hasSingleFault: true,
   settings: ({ scenario }) => includingClients(scenario),
   undrawn: ['network', 'disk', 'nemesis.faults', 'nemesis.lasts'],
-  install({ given, world, nemesis, faults, phases }) {
-    if (nemesis === undefined || !stepBack.appliesTo(given)) return;
-    let successesLeft = world.choices.stream('step back').pick(successesChoices);
+  install: withNemesis(({ given, world, nemesis, faults, phases }) => {
+    if (!stepBack.appliesTo(given)) return;
+    const random = world.choices.stream('step back');
+    let successesLeft = random.pick(successesChoices);
     let hasStepped = false;
+    const setBack = (machines: readonly Machine[]) =>
+      nemesis.inject(build.clockJump(machines, offsetUs, true), { label: 'step back' }) !== undefined;
     const step = () => {
       if (hasStepped || world.nowUs >= phases.safetyEndUs) return;
-      const targets = world.machines
-        .filter((machine) => machine.database === undefined && nemesis.permissions.mayTarget(machine))
-        .map(({ id }) => id);
-      const setBack = (ids: string[]) =>
-        nemesis.inject(
-          { kind: 'clock', targets: ids, offsetUs, outlastsRecovery: true },
-          { label: 'step back' },
-        );
+      const targets = world.machines.filter(
+        (machine) => machine.database === undefined && nemesis.permissions.mayTarget(machine),
+      );
       // The scenario may only let a fault hit one machine.
-      const started =
-        setBack(targets) ?? setBack(world.choices.stream('step back').shuffled(targets).slice(0, 1));
-      hasStepped = started !== undefined;
+      hasStepped = setBack(targets) || setBack(random.shuffled(targets).slice(0, 1));
     };
-    world.observers.subscribe({
+    watchSteps(world, {
       operation(_, stage) {
         if (stage !== 'ok' || hasStepped || faults.areHeld || !nemesis.warmUp.isOver) return;
-        successesLeft -= 1;
-        if (successesLeft <= 0) world.at(world.nowUs + 1, step);
+        if (--successesLeft <= 0) soon(world, step);
       },
     });
     phases.atLastMoment(step);
-  },
+  }),
 };

@@ -19,7 +19,7 @@ export interface FaultDraft {
 }
 
 /** A fault that is ready to begin. */
-export interface PlannedFault extends FaultDraft {
+export interface PlannedFault extends Pick<FaultDraft, 'label'> {
   readonly fault: Fault;
   readonly lastsUs: number;
 }
@@ -125,7 +125,7 @@ export class Nemesis {
 
   /** Draws the kind of the next fault. */
   draft(): FaultDraft {
-    const label = this.#nextLabel();
+    const label = this.nextLabel();
     const { faults, failsSyncs } = this.spec;
     const { choices } = this.#world;
     // Programs that never sync keep all their faults for the other kinds.
@@ -144,18 +144,13 @@ export class Nemesis {
     throw new Error('a nemesis needs a kind of fault with a positive weight');
   }
 
-  /** Like `draft`, for failed syncs. Undefined if the nemesis may not cause any. */
-  draftOfFailedSyncs(): FaultDraft | undefined {
-    return this.spec.failsSyncs && { label: this.#nextLabel(), kind: failedSyncs };
-  }
-
   /** Like `draft`, for a given kind. Undefined if the nemesis does not have it. */
-  draftOf(wanted: FaultKind): FaultDraft | undefined {
+  draftOf(wanted: FaultKind, label?: string): FaultDraft | undefined {
     const kind = this.spec.faults.find(({ kind }) => kind === wanted);
-    return kind && { label: this.#nextLabel(), kind };
+    return kind && { label: label ?? this.nextLabel(), kind };
   }
 
-  #nextLabel(): string {
+  nextLabel(): string {
     this.#shared.count += 1;
     return `nemesis ${this.#shared.count}`;
   }
@@ -163,7 +158,7 @@ export class Nemesis {
   /** Draws what a fault does, and how long it lasts. */
   plan(draft: FaultDraft): PlannedFault {
     const lastsUs = this.#lasts.next(this.#world.choices.stream(`${draft.label} lasts`));
-    return { label: draft.label, kind: draft.kind, lastsUs, fault: this.drawFault(draft) };
+    return { label: draft.label, lastsUs, fault: this.drawFault(draft) };
   }
 
   drawFault({ label, kind }: FaultDraft): Fault {
@@ -180,6 +175,11 @@ export class Nemesis {
       const machine = world.machine(id);
       return !world.clientMachines.includes(machine) && this.permissions.mayTarget(machine);
     });
+  }
+
+  /** Whether the scenario allows a fault, or a milder one. The search asks this in order to choose what to try. */
+  allows(fault: Fault): boolean {
+    return this.permissions.limit(fault) !== undefined;
   }
 
   /**
@@ -227,13 +227,12 @@ export class Nemesis {
   }
 
   /** Injects a fault that ends within `lasts` and within the safety phase. Returns the fault if it has started at once. */
-  begin({ label, kind, fault, lastsUs }: PlannedFault, interrupts?: TurnPoint): StartedFault | undefined {
+  begin({ label, fault, lastsUs }: PlannedFault, interrupts?: TurnPoint): StartedFault | undefined {
     const { nowUs } = this.#world;
-    const { permissions } = this;
     if (nowUs >= this.untilUs) return undefined;
     if (interrupts?.isBooting) {
       // A script could not repeat this: at the same instant, its fault would come before the boot.
-      this.#world.at(nowUs + 1, () => this.begin({ label, kind, fault, lastsUs }));
+      this.#world.at(nowUs + 1, () => this.begin({ label, fault, lastsUs }));
       return undefined;
     }
     const forUs = Math.min(lastsUs, this.lastsUsMax, this.untilUs - nowUs);
@@ -244,7 +243,7 @@ export class Nemesis {
       ...options,
       ...(interrupts && { interrupts }),
     });
-    if (started === undefined || !isLatent(fault) || !permissions.allows('kill')) return started;
+    if (started === undefined || !isLatent(fault) || !this.permissions.allows('kill')) return started;
     // The program reads its files while the fault lasts.
     const crash: Fault = { kind: 'kill', targets: started.hosts, storage: 'keep' };
     this.#world.at(nowUs + Math.floor(forUs / 2), () => {

@@ -2,7 +2,7 @@
 
 import { fileURLToPath } from 'node:url';
 import { afterEach, expect, test, vi } from 'vitest';
-import type { Attack } from '../../../../sim/engine/search/strategies/attacks/attacker.ts';
+import type { Attack } from '../../../../sim/engine/search/strategies/attacks/attack.ts';
 import { lateRequest } from '../../../../sim/engine/search/strategies/attacks/calls.ts';
 import { restartedVoters, secondVote } from '../../../../sim/engine/search/strategies/attacks/leaders.ts';
 import { attacksOn } from '../../../../sim/engine/search/strategies/attacks/table.ts';

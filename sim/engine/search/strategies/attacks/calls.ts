@@ -1,10 +1,11 @@
 /** An attack on work that takes several calls between servers, such as a commit or a saga. Each round injects a fault at one of its requests. */
 
-import { listens } from '../aim.ts';
-import type { Attack, Attacker } from './attacker.ts';
-import { isInForce } from './faults.ts';
-import { isStreamed, type PeerMessage } from './peers.ts';
-import type { Coroutine } from './waits.ts';
+import type { Attacker } from '../../nemesis/attacker.ts';
+import { build } from '../../nemesis/faults.ts';
+import { isInForce } from '../../nemesis/open-faults.ts';
+import type { Script } from '../../nemesis/script.ts';
+import { isStreamed, listens, type PeerMessage } from '../../nemesis/steps.ts';
+import type { Attack } from './attack.ts';
 
 const requestsMax = 16;
 
@@ -13,7 +14,7 @@ const isRequest = ({ from, to }: PeerMessage, requests: readonly PeerMessage[]):
   !requests.some((request) => request.from === to && request.to === from);
 
 /** Begins a write, and waits for one of its requests. Nobody knows how many it has, so after a miss the next write gets its fault earlier. */
-function* awaitRequest(attacker: Attacker): Coroutine<PeerMessage | undefined> {
+function* awaitRequest(attacker: Attacker): Script<PeerMessage | undefined> {
   const { clients, random, replicas } = attacker;
   for (let count = 1 + random.below(requestsMax); ; count = 1 + random.below(count - 1)) {
     const request = yield* attacker.awaitMessage(
@@ -37,7 +38,7 @@ export const lateRequest: Attack = {
     if (request === undefined) return false;
     const delay = faults.hold(request);
     // A caller that retries would otherwise get through, and never give up.
-    const silence = faults.block(request.to, request.from);
+    const silence = faults.start(build.block(request.to, request.from));
     const us = 1.25 * (study.timeoutsUs?.at(-1) ?? unitUs);
     yield { us, until: attacker.deadline(us) };
     const hasLasted = isInForce(delay);

@@ -1,14 +1,17 @@
 /** Attacks on the copies of a store or a cache, whether or not one of them leads. */
+
 import type { ReadOrWrite } from '../../../run/drivers/pacing.ts';
 import type { Machine } from '../../../world/machines/machine.ts';
-import type { Attack, Attacker } from './attacker.ts';
-import { isStreamed } from './peers.ts';
-import type { Coroutine } from './waits.ts';
+import type { Attacker } from '../../nemesis/attacker.ts';
+import { build } from '../../nemesis/faults.ts';
+import type { Script } from '../../nemesis/script.ts';
+import { isStreamed } from '../../nemesis/steps.ts';
+import type { Attack } from './attack.ts';
 
 /** A read that fills a cache takes two round trips. */
 const readStepsMax = 4;
 
-const hasWrites = ({ run }: Attacker): boolean => run.pacing.accesses.hasWrites;
+const hasWrites = ({ clients }: Attacker): boolean => clients.hasWrites;
 
 const hasEqualCopies = (attacker: Attacker): boolean =>
   hasWrites(attacker) && attacker.replicas.length > 1 && !attacker.electsLeader;
@@ -72,7 +75,7 @@ export const partialWrite: Attack = {
       yield* attacker.awaitMessage(random.pick([1, others.length + 1]), write, ({ from }) => from === holder);
     else if (random.below(4) > 0)
       yield { us: unitUs, until: () => write.isOver || write.contacted.length > others.length + 1 };
-    const cuts = others.map((other) => faults.block(sender, other));
+    const cuts = others.map((other) => faults.start(build.block(sender, other)));
     yield { us: 2 * unitUs, until: () => write.isOver };
     faults.endAll();
     const steps: [Machine, ReadOrWrite][] = [
@@ -127,7 +130,7 @@ export const lateFill: Attack = {
 };
 
 /** Holds back the message of a read that has this number. Returns whether a write has overtaken it. */
-function* holdRead(attacker: Attacker, server: Machine, step: number): Coroutine<boolean> {
+function* holdRead(attacker: Attacker, server: Machine, step: number): Script<boolean> {
   const { clients, faults, unitUs } = attacker;
   // After a write, no cache has the value.
   if (!(yield* attacker.write(1))) return false;

@@ -1,10 +1,12 @@
 /** Attacks on stores and logs whose replicas elect a leader. Most of them recur in Kingsbury's Jepsen analyses. */
+
 import type { Machine } from '../../../world/machines/machine.ts';
-import { listens } from '../aim.ts';
-import type { Attack, Attacker } from './attacker.ts';
-import { type AttemptedFault, isInForce } from './faults.ts';
-import { isStreamed, type PeerMessage } from './peers.ts';
-import type { Coroutine } from './waits.ts';
+import type { Attacker } from '../../nemesis/attacker.ts';
+import { build } from '../../nemesis/faults.ts';
+import { type AttemptedFault, isInForce } from '../../nemesis/open-faults.ts';
+import type { Script } from '../../nemesis/script.ts';
+import { isStreamed, listens, type PeerMessage } from '../../nemesis/steps.ts';
+import type { Attack } from './attack.ts';
 
 const electsLeader = (attacker: Attacker): boolean => attacker.electsLeader;
 
@@ -23,7 +25,8 @@ export const isolatedLeader: Attack = {
     const leader = attacker.leader();
     const cut = attacker.faults.isolate(leader);
     // A lease must not depend on the wall clock.
-    if (attacker.random.below(2) === 0) attacker.faults.setClockBack(leader, 4 * attacker.unitUs);
+    if (attacker.random.below(2) === 0)
+      attacker.faults.start(build.clockJump(leader, -Math.ceil(4 * attacker.unitUs)));
     strandWrites(attacker, leader);
     const isReplaced = yield* attacker.awaitFailover(leader, cut);
     const isRead = yield* attacker.clients.askOne('read', leader, attacker.unitUs / 4);
@@ -44,14 +47,14 @@ export const restartedVoters: Attack = {
     const links = faults.blockAll(leader);
     yield* clients.askOne('write', leader, unitUs / 32);
     // A leader that is awake may step down by itself.
-    const pause = faults.pause(leader);
+    const pause = faults.start(build.pause(leader));
     if (!(yield* attacker.awaitFailover(leader, pause ?? links[0]))) return false;
     const successor = attacker.leader(others);
     faults.blockAll(successor);
     faults.end(pause);
     const voters = others.filter((other) => other !== successor).slice(0, others.length >> 1);
     for (const voter of voters) if (!(yield* attacker.restart(voter, 'lose-all'))) return false;
-    for (const link of links) faults.end(link);
+    faults.end(...links);
     // Clients may have moved on, but the old leader also repeats the writes that it has been left with.
     yield* clients.askOne('write', leader, unitUs / 4);
     yield* attacker.serve('read', [leader, ...voters]);
@@ -68,13 +71,13 @@ export const secondVote: Attack = {
     const { clients, faults, random, unitUs } = attacker;
     const rival = attacker.leader();
     const others = attacker.besides(rival);
-    const crash = faults.kill(rival, 'keep');
+    const crash = faults.start(build.crash([rival], 'keep'));
     if (crash === undefined) return false;
     const vote = yield* awaitVote(attacker, others, random.pick([1, 1, 2]));
     if (vote === undefined) return false;
     const winner = vote.to;
-    const links = attacker.besides(winner).map((other) => faults.block(winner, other));
-    links.push(faults.block(rival, winner));
+    const links = attacker.besides(winner).map((other) => faults.start(build.block(winner, other)));
+    links.push(faults.start(build.block(rival, winner)));
     faults.end(crash);
     yield { us: unitUs / 32 };
     // A write makes the logs differ, but it would also justify a read at the winner that misses the rival's write.
@@ -82,17 +85,17 @@ export const secondVote: Attack = {
     const isRestarted = yield* restartInTimeFor(attacker, rival, vote);
     if (!(yield* attacker.write(1, attacker.besides(winner)))) return false;
     faults.isolate(rival);
-    for (const link of links) faults.end(link);
+    faults.end(...links);
     yield* clients.askUntilServed('read', [winner], unitUs / 5, attacker.deadline(unitUs));
     return isRestarted && links.some((link) => link?.tookEffect());
   },
 };
 
 /** Restarts the sender of a vote so that the rival asks it before its own timer begins another election. */
-function* restartInTimeFor(attacker: Attacker, rival: Machine, vote: PeerMessage): Coroutine<boolean> {
+function* restartInTimeFor(attacker: Attacker, rival: Machine, vote: PeerMessage): Script<boolean> {
   const { faults, random, run, unitUs } = attacker;
   const voter = vote.from;
-  const crash = faults.kill(voter, 'lose-all');
+  const crash = faults.start(build.crash([voter], 'lose-all'));
   let delay: AttemptedFault;
   // A machine that is down refuses connections, so over TCP the rival only gets a head start.
   if (isStreamed(vote.packet)) yield { us: unitUs / random.pick([2, 3, 4]) };
@@ -116,7 +119,7 @@ function* awaitVote(
   attacker: Attacker,
   followers: readonly Machine[],
   round: number,
-): Coroutine<PeerMessage | undefined> {
+): Script<PeerMessage | undefined> {
   const isNextTurn = ({ from, to }: PeerMessage, earlier: readonly PeerMessage[]) => {
     const last = earlier.at(-1);
     return last ? last.from === to && last.to === from : followers.includes(from) && followers.includes(to);
@@ -142,7 +145,7 @@ export const forgetfulLeader: Attack = {
     faults.end(stall);
     const isUnderWay = !call.isOver;
     // A retry would put the same write in the same position.
-    if (isUnderWay) faults.pause(call.client!);
+    if (isUnderWay) faults.start(build.pause(call.client!));
     if (!(yield* attacker.restart(leader, 'lose-all'))) return false;
     if (yield* attacker.write(1)) yield* attacker.depose();
     return isUnderWay;
@@ -167,10 +170,11 @@ export const interruptedCatchUp: Attack = {
       ({ from, to }) => from === replica && to === leader,
     );
     if (report === undefined) return false;
-    const interruption = faults.block(leader, replica);
+    const interruption = faults.start(build.block(leader, replica));
     // Either the leader learns late how far the replica has got, or it never learns what a coordinator has made of that.
     const delay = random.below(2) === 0 ? faults.hold(report) : undefined;
-    for (const other of run.world.serverMachines) if (!replicas.includes(other)) faults.block(other, leader);
+    for (const other of run.world.serverMachines)
+      if (!replicas.includes(other)) faults.start(build.block(other, leader));
     yield* attacker.clients.askUntilServed('write', [leader], unitUs / 16, attacker.deadline(unitUs / 4));
     faults.end(delay);
     yield { us: unitUs / 16 };
@@ -188,12 +192,12 @@ export const pausedLeader: Attack = {
     const leader = attacker.leader();
     const followers = attacker.besides(leader);
     // One follower hears the last words of the leader late, so it both repeats its requests and answers them.
-    const delay = faults.block(leader, followers[0]!);
+    const delay = faults.start(build.block(leader, followers[0]!));
     clients.ask('read', followers[0]!);
     for (const follower of followers.slice(1)) clients.ask(random.pick(['read', 'write']), follower);
     yield { us: unitUs / 32 };
-    const pause = faults.pause(leader);
-    const links = followers.map((follower) => faults.block(follower, leader));
+    const pause = faults.start(build.pause(leader));
+    const links = followers.map((follower) => faults.start(build.block(follower, leader)));
     yield { us: unitUs / random.pick([3, 4, 6]) };
     faults.end(delay);
     const isReplaced = yield* attacker.awaitFailover(leader, pause);
@@ -214,8 +218,8 @@ function* sleepUntilHeard(
   { run: { world }, faults, unitUs }: Attacker,
   leader: Machine,
   follower: Machine,
-): Coroutine {
-  const pause = faults.pause(leader);
+): Script {
+  const pause = faults.start(build.pause(leader));
   const lastUs = world.network.retransmitsAtUs([leader.index, follower.index]) ?? 0;
   yield { us: Math.max(0, Math.min(unitUs / 2, lastUs - world.nowUs)) };
   faults.end(pause);
@@ -254,14 +258,16 @@ export const promotedReplica: Attack = {
     // The log that it replays should also have writes that were rejected.
     yield* clients.askEach('write', replicas, unitUs / 4);
     yield* attacker.write(1);
-    if (faults.kill(replica, 'keep') === undefined) return false;
+    if (faults.start(build.crash([replica], 'keep')) === undefined) return false;
     yield* attacker.write(random.pick([0, 2, 16]), attacker.besides(replica));
     for (let left = replicas.length; left > 0; left -= 1) {
       yield* attacker.heal(0.5);
       const [leader, rivals] = [attacker.leader(), attacker.besides(replica)];
       // A rival that lacks the latest write cannot win the election.
       const cut =
-        replicas.length > 2 ? faults.block(leader, rivals.find((rival) => rival !== leader)!) : undefined;
+        replicas.length > 2
+          ? faults.start(build.block(leader, rivals.find((rival) => rival !== leader)!))
+          : undefined;
       yield* attacker.write(1, [leader]);
       const silence = faults.silence(leader);
       faults.end(cut);

@@ -1,15 +1,17 @@
 /** Attacks in which a request or a message arrives a second time, after the system has moved on. */
-import { isReply } from '../message-faults.ts';
-import type { Attack } from './attacker.ts';
-import { type AttemptedFault, isInForce } from './faults.ts';
-import { watchPeers } from './peers.ts';
+
+import { build } from '../../nemesis/faults.ts';
+import { type AttemptedFault, isInForce } from '../../nemesis/open-faults.ts';
+import { soon } from '../../nemesis/script.ts';
+import { isReply, watchPeers } from '../../nemesis/steps.ts';
+import type { Attack } from './attack.ts';
 
 /** A client library hears no answer, and repeats its write after later ones and after a restart. The write must not take effect twice. */
 export const lostAnswer: Attack = {
   name: 'lost answer',
   needs: ['partition'],
-  suits: ({ run, haveServersTalked }) =>
-    haveServersTalked && run.pacing.accesses.hasWrites && run.kind.runsClientCode,
+  suits: ({ run, clients, haveServersTalked }) =>
+    haveServersTalked && clients.hasWrites && run.kind.runsClientCode,
   *play(attacker) {
     const { clients, faults, random, replicas, unitUs } = attacker;
     const leader = attacker.leader();
@@ -19,7 +21,9 @@ export const lostAnswer: Attack = {
     // The request must get past a handshake, and must have set something in motion.
     if ((yield* attacker.awaitMessage(1, write, () => write.contacted.length > 0)) === undefined)
       return false;
-    const losses = attacker.run.world.serverMachines.map((server) => faults.block(server, client));
+    const losses = attacker.run.world.serverMachines.map((server) =>
+      faults.start(build.block(server, client)),
+    );
     yield { us: unitUs / 16 };
     yield* attacker.serve('read', [leader]);
     yield* attacker.write(random.pick([1, 4, 4]), [leader]);
@@ -43,7 +47,7 @@ export const lateCopies: Attack = {
       const key = `${message.from.id} ${message.to.id} ${message.packet.kind.name}`;
       if (copies.has(key) || isReply(message.packet)) return;
       copies.set(key, undefined);
-      run.world.at(run.world.nowUs + 1, () => copies.set(key, faults.copy(message)));
+      soon(run.world, () => copies.set(key, faults.start(build.message('copied', message))));
     });
     const absent = attacker.leader();
     const absence = faults.isolate(absent);
@@ -57,7 +61,7 @@ export const lateCopies: Attack = {
     const isWritten = yield* attacker.write(2, attacker.besides(absent));
     const isRepeated = [...copies.values()].some((copy) => isInForce(copy) && copy!.tookEffect());
     const leader = attacker.leader();
-    for (const copy of copies.values()) faults.end(copy);
+    faults.end(...copies.values());
     yield { us: unitUs / 256 };
     faults.end(absence);
     if (attacker.electsLeader) yield* attacker.depose(leader);

@@ -1,6 +1,7 @@
-/** The textbook attacks on each family of systems. To add one, write an `Attack` (see `attacker.ts`) and list it here. */
+/** The textbook attacks on each family of systems. To add one, write an `Attack` (see `attack.ts`) and list it here. */
+
 import type { WorkloadSpec } from '../../../scenario/scenario.ts';
-import type { Attack } from './attacker.ts';
+import type { Attack } from './attack.ts';
 import { lateRequest } from './calls.ts';
 import { conflictingWrites, lateFill, partialWrite, powerFailure, stalledDisk } from './copies.ts';
 import {

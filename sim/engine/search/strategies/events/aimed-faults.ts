@@ -1,30 +1,52 @@
 /** Aims faults at events. `event-kinds.ts` explains why this finds more than faults at random times. */
-import type { RunContext } from '../../../run/strategy.ts';
+
+import type { RandomStream } from '../../../kernel/choices.ts';
 import type { TurnPoint } from '../../../world/faults/context.ts';
 import type { FaultDraft, Nemesis, PlannedFault } from '../../../world/faults/nemesis.ts';
 import type { Machine } from '../../../world/machines/machine.ts';
 import type { Timeouts } from '../../../world/machines/timeouts.ts';
 import type { Fault, FaultOf } from '../../../world/spec.ts';
-import { nearTimeout, watchTimeouts } from '../aim.ts';
-import { EventKinds } from './event-kinds.ts';
-import { awaitMoment } from './kill-moments.ts';
+import type { World } from '../../../world/world.ts';
+import { EventKinds } from '../../nemesis/event-kinds.ts';
+import { build } from '../../nemesis/faults.ts';
+import { after, type NemesisRun, next, play, type Script, sleep } from '../../nemesis/script.ts';
+import { watchTimeouts } from '../../nemesis/steps.ts';
 
 /** A fault waits for up to this many gaps between faults, then it starts anyway. */
 const timeoutGaps = 4;
 /** A machine that is back this soon receives messages that were meant for its previous incarnation. */
 export const quickUsMax = 10_000;
 
+/** All servers lose their power within this time after an answer. */
+const outageUsMax = 20_000;
+
+/** A fault whose moment has come, and the effect that it interrupts, if any. */
+type Due = readonly [fault: Fault, interrupts?: TurnPoint];
+
+/** Makes every other fault end, or delay its packets, just before or after a timeout. */
+function nearTimeout(planned: PlannedFault, timeouts: Timeouts, { choices }: World): PlannedFault {
+  const random = choices.stream(`${planned.label} aim`);
+  if (random.below(2) === 0) return planned;
+  const { fault } = planned;
+  const lastsUs = timeouts.near(planned.lastsUs, random);
+  const delays = fault.kind === 'packet' && fault.delay.dist !== 'constant' && lastsUs !== planned.lastsUs;
+  if (!delays) return { ...planned, lastsUs };
+  // A round trip is delayed twice.
+  const delay = { dist: 'uniform', minUs: Math.round(lastsUs / 4), maxUs: lastsUs } as const;
+  return { ...planned, lastsUs, fault: { ...fault, delay } };
+}
+
 export class AimedFaults {
   readonly kinds: EventKinds;
   readonly #timeouts: Timeouts;
-  readonly #run: RunContext;
+  readonly #run: NemesisRun;
   readonly #nemesis: Nemesis;
 
-  constructor(run: RunContext, nemesis: Nemesis) {
+  constructor(run: NemesisRun) {
     this.#timeouts = watchTimeouts(run);
     this.kinds = new EventKinds(run.world);
     this.#run = run;
-    this.#nemesis = nemesis;
+    this.#nemesis = run.nemesis;
   }
 
   /** Starts the nemesis, and lets half of its faults wait. */
@@ -32,7 +54,7 @@ export class AimedFaults {
     this.#nemesis.start((draft) => {
       const planned = this.#plan(draft);
       if (this.#run.world.choices.below(2, `${draft.label} waits`) === 0) this.#nemesis.begin(planned);
-      else this.#beginAtEvent(planned);
+      else play(this.#run.world, this.#beginAtEvent(planned));
     });
   }
 
@@ -56,7 +78,7 @@ export class AimedFaults {
   #aimedAt(fault: Fault, machine: Machine): Fault {
     const isFree =
       'targets' in fault && fault.targets === 'one' && this.#nemesis.permissions.mayTarget(machine);
-    return isFree ? { ...fault, targets: [machine.id] } : fault;
+    return isFree ? build.aimedAt(fault, machine) : fault;
   }
 
   #plan(draft: FaultDraft): PlannedFault {
@@ -69,35 +91,62 @@ export class AimedFaults {
     return { ...planned, fault: { ...fault, targets, rare: true } };
   }
 
-  #beginAtEvent({ label, kind, fault, lastsUs }: PlannedFault): void {
+  *#beginAtEvent({ label, fault, lastsUs }: PlannedFault): Script {
     const { world } = this.#run;
-    const nemesis = this.#nemesis;
     const random = world.choices.stream(`${label} waits for`);
-    const timeoutUs = timeoutGaps * nemesis.drawGapUs(`${label} patience`);
-    let hasBegun = false;
-    const begin = (aimed: Fault, interrupts?: TurnPoint) => {
-      if (hasBegun) return;
-      hasBegun = true;
-      nemesis.begin({ label, kind, fault: aimed, lastsUs }, interrupts);
+    const timeoutUs = timeoutGaps * this.#nemesis.drawGapUs(`${label} patience`);
+    const moment = world.choices.stream(`${label} moment`);
+    if (fault.kind === 'kill' && moment.below(2) === 1) lastsUs = Math.min(lastsUs, moment.below(quickUsMax));
+    const awaitEvent = (end: (due: Due) => void) => {
+      const endLater = (aimed: Fault, afterUs = 0) => after(world, 1 + afterUs, () => end([aimed]));
+      if (fault.kind !== 'kill')
+        this.kinds.afterEvent(random, ({ machine }) => endLater(this.#aimedAt(fault, machine)));
+      else if (!this.#awaitShortcut({ label, fault, lastsUs: timeoutUs }, moment, endLater))
+        this.kinds.beforeEffect(random, (point) => end([this.#aimedAt(fault, point.machine), point]));
     };
-    const beginLater = (aimed: Fault, afterUs = 0) => world.at(world.nowUs + 1 + afterUs, () => begin(aimed));
-    if (fault.kind === 'kill') {
-      const moment = world.choices.stream(`${label} moment`);
-      if (moment.below(2) === 1) lastsUs = Math.min(lastsUs, moment.below(quickUsMax));
-      const isAwaited = awaitMoment(fault, {
-        events: this.kinds,
-        random: moment,
-        among: this.serversAmong(fault),
-        permissions: nemesis.permissions,
-        provoke(other) {
-          const forUs = Math.min(timeoutUs, nemesis.untilUs - world.nowUs);
-          nemesis.inject(other, { label: `${label} ${other.kind}`, forUs });
-        },
-        begin: beginLater,
-      });
-      if (!isAwaited)
-        this.kinds.beforeEffect(random, (point) => begin(this.#aimedAt(fault, point.machine), point));
-    } else this.kinds.afterEvent(random, ({ machine }) => beginLater(this.#aimedAt(fault, machine)));
-    world.at(world.nowUs + timeoutUs, () => begin(fault));
+    const [aimed, interrupts] = (yield* next(awaitEvent, sleep(timeoutUs))) ?? [fault];
+    this.#nemesis.begin({ label, fault: aimed, lastsUs }, interrupts);
+  }
+
+  /**
+   * Has a kill wait until a server may have taken a shortcut past its disk. A crash at a random time seldom falls into the few milliseconds
+   * in which that matters. Returns false if the kill should wait for something else.
+   * @param waiting the kill, and how long it waits at most. The faults that provoke a shortcut last as long
+   */
+  #awaitShortcut(
+    waiting: PlannedFault & { readonly fault: FaultOf<'kill'> },
+    random: RandomStream,
+    begin: (kill: Fault, afterUs?: number) => void,
+  ): boolean {
+    const { label, fault: kill, lastsUs } = waiting;
+    const { world, nemesis } = this.#run;
+    const { permissions } = nemesis;
+    const among = this.serversAmong(kill);
+    const choice = random.below(8);
+    if (among.length === 0 || choice === 7) return false;
+    // The restart shows whether the new file has everything that is needed.
+    if (choice < 2) {
+      this.kinds.atReplacement(among, ({ machine }) => begin(build.crash([machine], 'keep')));
+      return true;
+    }
+    if (kill.storage === 'keep' || !permissions.allowsStorage('lose-all')) return false;
+    const mayTargetAll = permissions.mayTargetAll || typeof kill.targets !== 'string';
+    const targets = mayTargetAll ? among : kill.targets;
+    const forUs = Math.min(lastsUs, nemesis.untilUs - world.nowUs);
+    const provoke = (fault: Fault) => nemesis.inject(fault, { label: `${label} ${fault.kind}`, forUs });
+    provoke(build.slowDisk(targets, { dist: 'exponential', meanUs: 30_000 }));
+    if (choice < 4)
+      return this.kinds.atSendBeforeSync(random, among, ({ machine }) =>
+        begin(build.crash([machine], 'lose-all')),
+      );
+    // Most shortcuts are for requests that arrive again before the disk has the first copy.
+    provoke(build.packets(targets, { duplicate: [1, 1] }));
+    // What one server has not stored, others may have. If all lose their power, nothing hides the mistake.
+    const isOutage = mayTargetAll && permissions.downMax === undefined && random.below(2) === 1;
+    const afterUs = isOutage ? random.below(outageUsMax) : 0;
+    this.kinds.afterEarlyAnswer(among, (machine) =>
+      begin(build.crash(isOutage ? among : [machine], 'lose-all'), afterUs),
+    );
+    return true;
   }
 }

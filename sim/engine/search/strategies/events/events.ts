@@ -2,50 +2,43 @@
  * Lets half of the faults wait for an event, and adds faults right after events that are the first of their kind. It also adds crashes
  * for mistakes with unsynced data that take more than one coincidence to show.
  */
+
 import type { Strategy } from '../../../run/strategy.ts';
 import type { TurnPoint } from '../../../world/faults/context.ts';
 import type { Machine } from '../../../world/machines/machine.ts';
 import { MessageKind } from '../../../world/network/packet.ts';
 import type { FaultOf, Storage } from '../../../world/spec.ts';
-import type { World } from '../../../world/world.ts';
+import type { EventKinds } from '../../nemesis/event-kinds.ts';
+import { build } from '../../nemesis/faults.ts';
+import { endShortRunAfter, type NemesisRun, type Script, soon, withNemesis } from '../../nemesis/script.ts';
+import { watchSteps } from '../../nemesis/steps.ts';
 import { AimedFaults, quickUsMax } from './aimed-faults.ts';
-import type { EventKinds } from './event-kinds.ts';
-import { killOf } from './kill-moments.ts';
 
 export const events: Strategy = {
   name: 'events',
   about: 'Faults hit right after events, especially rare ones.',
   appliesTo: ({ nemesis }) => nemesis !== undefined,
-  install(run) {
-    const { world, nemesis, phases } = run;
-    if (nemesis === undefined) return;
-    const aimed = new AimedFaults(run, nemesis);
+  install: withNemesis((run) => {
+    const { world, nemesis } = run;
+    const aimed = new AimedFaults(run);
     aimed.start();
     aimed.kinds.atEachFirst(({ machine }) => {
-      if (!world.choices.chance(oddsOfFirsts, 'fault after a first event')) return;
-      world.at(world.nowUs + 1, () => aimed.inject(machine));
+      if (world.choices.chance(oddsOfFirsts, 'fault after a first event'))
+        soon(world, () => aimed.inject(machine));
     });
-    // A stall that the next fault would end is only judged if there is no next fault.
-    phases.finishShortRun = () => {
-      const random = world.choices.stream('recovery after an event');
-      const pauseUs = 2 + random.below(Math.ceil(nemesis.typicalGapUs / 8));
-      aimed.kinds.afterEvent(random, () => phases.endSafetyAt(world.nowUs + pauseUs));
-    };
-    const kind = nemesis.spec.faults.find(({ kind }) => kind === 'kill');
-    if (kind === undefined) return;
-    const crash: Crash = (machine, storage, label, interrupts) => {
-      const kill = nemesis.drawFault({ label, kind }) as FaultOf<'kill'>;
-      if (!nemesis.permissions.allowsStorage(storage) || world.nowUs >= nemesis.untilUs) return;
-      if (!aimed.serversAmong(kill).includes(machine)) return;
-      const lastsUs = 1 + world.choices.below(quickUsMax, `${label} lasts`);
-      nemesis.begin({ label, kind, fault: killOf(kill, [machine], storage), lastsUs }, interrupts);
-    };
-    nemesis.warmUp.afterwards(() => crashWithUnsyncedData(world, aimed.kinds, crash));
-  },
+    endShortRunAfter(run, nextEvent(run, aimed.kinds));
+    if (nemesis.permissions.allows('kill'))
+      nemesis.warmUp.afterwards(() => crashWithUnsyncedData(run, aimed));
+  }),
 };
 
-/** Kills a machine for a moment, if the scenario allows it. `interrupts` is the effect that the machine is about to have. */
-type Crash = (machine: Machine, storage: Storage, label: string, interrupts?: TurnPoint) => void;
+/** A stall that the next fault would end is only judged if there is no next fault. Returns how long the safety phase still goes on. */
+function* nextEvent({ world, nemesis }: NemesisRun, kinds: EventKinds): Script<number> {
+  const random = world.choices.stream('recovery after an event');
+  const pauseUs = 2 + random.below(Math.ceil(nemesis.typicalGapUs / 8));
+  yield { on: (end) => kinds.afterEvent(random, () => end()), isExact: true };
+  return pauseUs;
+}
 
 /** The odds of a fault at the first event of a kind. They are low, because a run has dozens of kinds of events. */
 const oddsOfFirsts = [1, 8] as const;
@@ -58,35 +51,32 @@ const oddsBeforeSync = [1, 16] as const;
  * - A process crashes before a sync, so that the next one inherits data that is not durable. If that one sends a message before it
  *   has synced the data, it loses its power.
  */
-function crashWithUnsyncedData(world: World, events: EventKinds, crash: Crash): void {
+function crashWithUnsyncedData({ world, nemesis }: NemesisRun, aimed: AimedFaults): void {
   const random = world.choices.stream('crash with unsynced data');
   const counts = { overwrite: 0, 'before sync': 0, inherited: 0 };
-  const inject = (
-    reason: keyof typeof counts,
-    machine: Machine,
-    storage: Storage,
-    interrupts?: TurnPoint,
-  ) => {
-    counts[reason] += 1;
-    if (counts[reason] <= crashesMax[reason])
-      crash(machine, storage, `${reason} ${counts[reason]}`, interrupts);
+  const crash = (reason: keyof typeof counts, machine: Machine, storage: Storage, interrupts?: TurnPoint) => {
+    const label = `${reason} ${++counts[reason]}`;
+    // A milder crash would show nothing.
+    if (counts[reason] > crashesMax[reason] || !nemesis.permissions.allowsStorage(storage)) return;
+    const drawn = nemesis.drawFault(nemesis.draftOf('kill', label)!) as FaultOf<'kill'>;
+    if (!aimed.serversAmong(drawn).includes(machine)) return;
+    const lastsUs = 1 + world.choices.below(quickUsMax, `${label} lasts`);
+    nemesis.begin({ label, fault: build.crash([machine], storage), lastsUs }, interrupts);
   };
-  /** By index: the machines that have written nothing since they booted. */
-  const booted = new Set<number>();
-  world.observers.subscribe({
-    event(name, machine) {
-      if (name === 'boot') booted.add(machine);
+  /** The machines that have written nothing since they booted. */
+  const booted = new Set<Machine>();
+  watchSteps(world, {
+    event: (name, machine) => name === 'boot' && booted.add(machine),
+    effect(effect) {
+      const { machine, kind } = effect;
+      if (kind instanceof MessageKind) {
+        if (!booted.has(machine) || !machine.files.hasUnsynced || random.below(2) === 0) return;
+        booted.delete(machine);
+        soon(world, () => crash('inherited', machine, 'lose-all'));
+      } else if (kind === 'write') booted.delete(machine);
+      if (kind !== 'sync' && kind !== 'syncNames') return;
+      if (machine.files.isOverwriting) crash('overwrite', machine, 'torn', effect);
+      else if (random.chance(oddsBeforeSync)) crash('before sync', machine, 'keep', effect);
     },
-  });
-  events.beforeEachEffect((kind, point) => {
-    const { machine } = point;
-    if (kind instanceof MessageKind) {
-      if (!booted.has(machine.index) || !machine.files.hasUnsynced || random.below(2) === 0) return;
-      booted.delete(machine.index);
-      world.at(world.nowUs + 1, () => inject('inherited', machine, 'lose-all'));
-    } else if (kind === 'write') booted.delete(machine.index);
-    if (kind !== 'sync' && kind !== 'syncNames') return;
-    if (machine.files.isOverwriting) inject('overwrite', machine, 'torn', point);
-    else if (random.chance(oddsBeforeSync)) inject('before sync', machine, 'keep', point);
   });
 }

@@ -1,15 +1,19 @@
 /** Lists the distinct steps of a system in a calm run. It has a fixed seed, so the result depends on nothing but the scenario and its programs. */
 
 import { getOrCreate } from '../../../../check/collections.ts';
-import type { Census, CensusActivity, DistinctStep } from '../../../run/settings/census.ts';
-import { isOfOperator } from '../../../run/settings/census.ts';
+import {
+  type Census,
+  type CensusActivity,
+  type DistinctStep,
+  isOfOperator,
+} from '../../../run/settings/census.ts';
 import type { Scenario } from '../../../scenario/scenario.ts';
-import type { Attacker } from '../attacks/attacker.ts';
-import type { Coroutine } from '../attacks/waits.ts';
+import type { Attacker } from '../../nemesis/attacker.ts';
+import type { Script } from '../../nemesis/script.ts';
 import { countDispensable } from './dispensable.ts';
 import { perform, type RoundKind } from './round.ts';
 import { isOfLocks, RoundSession } from './session.ts';
-import { idleServers, isOfClient, isOpaque, type Occurrence } from './steps.ts';
+import { idleServers, isOfClient, isOpaque, type Occurrence } from './step-names.ts';
 
 /** How often each activity is performed. A step that occurs only once is taken for an accident. The operator's tasks are slow, so each is only done twice. */
 const [repetitions, occurrencesMin] = [6, 2];
@@ -22,10 +26,10 @@ export function* takeCensus(
   round: RoundKind,
   given: Scenario,
   note: (found: Partial<Census>) => void,
-): Coroutine {
-  const { world, pacing } = attacker.run;
-  const entryPoints = world.serverMachines.filter(({ id }) => pacing.entryPoints.has(id));
-  note({ entryPoints: entryPoints.map(({ id }) => id), drawsKeys: pacing.drawsKeys });
+): Script {
+  const { freedom } = attacker.clients;
+  const entryPoints = attacker.run.world.serverMachines.filter(({ id }) => freedom.entryPoints.has(id));
+  note({ entryPoints: entryPoints.map(({ id }) => id), drawsKeys: freedom.drawsKeys });
   const session = new RoundSession(attacker, entryPoints);
   // What the holder of a lock and its waiter do is listed with their requests.
   const background = (yield* watchAtRest(session, round)).filter(
@@ -38,7 +42,7 @@ export function* takeCensus(
   note({ steps });
 
   const backgroundKinds = new Set(background.map(({ kind }) => kind));
-  function* addStepsOf(activity: CensusActivity): Coroutine {
+  function* addStepsOf(activity: CensusActivity): Script {
     const times = isOfOperator(activity) ? occurrencesMin : repetitions;
     const found = yield* recurringIn(session, round, activity, times, occurrencesMin);
     // A heartbeat may look like a message that carries data, so only its repetitions are dropped. A task of the operator lasts for many heartbeats.
@@ -50,7 +54,7 @@ export function* takeCensus(
     );
   }
   for (const activity of round.activities) if (!isOfOperator(activity)) yield* addStepsOf(activity);
-  const mayTear = attacker.run.nemesis!.permissions.allowsStorage('torn') && !isOfLocks(given);
+  const mayTear = attacker.run.nemesis.permissions.allowsStorage('torn') && !isOfLocks(given);
   if (mayTear && steps.some(({ type }) => type === 'change')) {
     const found = yield* recurringIn(session, round, 'many writes', 1, 1);
     steps.push(...found.map(({ step }) => step).filter(({ type }) => type === 'crossing'));
@@ -78,7 +82,7 @@ const isKnown = ({ activity, name, receiver }: DistinctStep, steps: readonly Dis
   );
 
 /** What an idle system does, once it has stopped doing new things. */
-function* watchAtRest(session: RoundSession, round: RoundKind): Coroutine<Occurrence[]> {
+function* watchAtRest(session: RoundSession, round: RoundKind): Script<Occurrence[]> {
   const seen = new Set<string>();
   let found: Occurrence[] = [];
   for (let left = settlingMax; left > 0; left -= 1) {
@@ -97,7 +101,7 @@ function* recurringIn(
   activity: CensusActivity,
   times: number,
   least: number,
-): Coroutine<Occurrence[]> {
+): Script<Occurrence[]> {
   const byName = new Map<string, Occurrence[]>();
   const step = (occurrence: Occurrence) =>
     void getOrCreate(byName, occurrence.step.name, () => []).push(occurrence);

@@ -4,7 +4,9 @@
  */
 
 import type { CensusActivity } from '../../../run/settings/census.ts';
-import type { Coroutine } from '../attacks/waits.ts';
+import { build } from '../../nemesis/faults.ts';
+import type { Script } from '../../nemesis/script.ts';
+import { watchSteps } from '../../nemesis/steps.ts';
 import {
   callsOfVictim,
   endOfFault,
@@ -14,7 +16,7 @@ import {
   type RoundMove,
 } from './round.ts';
 import { type Reader, type RoundSession, writesMax } from './session.ts';
-import { clientRoles } from './steps.ts';
+import { clientRoles } from './step-names.ts';
 import type { FaultLength } from './table.ts';
 
 /** How many events a wait may take once it has outlasted all known timeouts. Few rounds target an idle machine, so those get more. */
@@ -28,7 +30,7 @@ const steadyReads = 6;
 interface Preparation {
   readonly name: string;
   /** Returns false if the system does not work. */
-  play(session: RoundSession, activity: CensusActivity): Coroutine<boolean>;
+  play(session: RoundSession, activity: CensusActivity): Script<boolean>;
 }
 
 export const preparations: readonly Preparation[] = [
@@ -43,10 +45,10 @@ export const preparations: readonly Preparation[] = [
 ];
 
 /** Writes until the key has a value, since some writes are deletions. */
-function* giveValue(session: RoundSession): Coroutine<boolean> {
+function* giveValue(session: RoundSession): Script<boolean> {
   const { attacker } = session;
   let hasValue = false;
-  const stop = attacker.run.world.observers.subscribe({
+  const stop = watchSteps(attacker.run.world, {
     operation(_, stage, hasArgument) {
       if (stage === 'invoke') hasValue = hasArgument;
     },
@@ -105,7 +107,7 @@ const moves: readonly RoundMove[] = [
       const { attacker, readers, longestUs } = session;
       const { client } = readers.at(-1)!;
       if (pair.step.type !== 'idle' || victim === client || !attacker.run.kind.runsClientCode) return;
-      const closing = attacker.faults.tell(client, 'close');
+      const closing = attacker.faults.request(build.tell(client, 'close'));
       if (closing === undefined) return;
       yield { us: longestUs, until: () => closing.tookEffect() };
       yield* session.useClient(client);
@@ -154,7 +156,7 @@ function timeoutAfter(
   return () => hasTried() && world.nowUs >= atUs + longUs && isTooCostly();
 }
 
-function* outlast(session: RoundSession, { pair, atUs }: RoundFault): Coroutine {
+function* outlast(session: RoundSession, { pair, atUs }: RoundFault): Script {
   const { attacker, longUs, longestUs, withinUs } = session;
   yield* session.waitUntil(Math.max(atUs + longUs, attacker.run.world.nowUs + withinUs));
   yield* session.waitUntil(
@@ -164,7 +166,7 @@ function* outlast(session: RoundSession, { pair, atUs }: RoundFault): Coroutine 
 }
 
 /** A machine that wakes up finds these reads waiting, before it has heard any news. */
-function* beginReadsAtVictim(session: RoundSession): Coroutine {
+function* beginReadsAtVictim(session: RoundSession): Script {
   const { attacker, readers, bystanders, operationUs } = session;
   yield { us: 2 * attacker.unitUs, until: () => attacker.clients.free >= 2 * readers.length };
   session.beginReads(bystanders.slice(1));
@@ -172,14 +174,14 @@ function* beginReadsAtVictim(session: RoundSession): Coroutine {
 }
 
 /** The others may take a machine back as soon as they hear from it, and before it has caught up. */
-function* readWhenHeard(session: RoundSession, { victim }: RoundFault): Coroutine {
+function* readWhenHeard(session: RoundSession, { victim }: RoundFault): Script {
   const { attacker, longestUs, operationUs } = session;
   const { world } = attacker.run;
   if (victim === undefined) return;
   let isHeard = false;
-  const stop = world.observers.subscribe({
-    arrival({ from, to }) {
-      isHeard ||= from === victim.index && world.isServer(to);
+  const stop = watchSteps(world, {
+    received({ from, to }) {
+      isHeard ||= from === victim && world.isServer(to.index);
     },
   });
   const isTooCostly = attacker.deadline(longestUs, extraEventsMax.untilHeard);

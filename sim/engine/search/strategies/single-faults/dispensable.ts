@@ -2,11 +2,13 @@
  * Finds out whether a system is meant to do without some of its replicas. Shards and the participants of a commit also run one program, and
  * a client may be tied to one server, so only evidence counts: clients must have been served while the very same replicas had crashed.
  */
+
 import { isOpen } from '../../../scenario/open.ts';
 import type { Scenario } from '../../../scenario/scenario.ts';
 import type { Machine } from '../../../world/machines/machine.ts';
-import { isInForce } from '../attacks/faults.ts';
-import type { Coroutine } from '../attacks/waits.ts';
+import { build } from '../../nemesis/faults.ts';
+import { isInForce } from '../../nemesis/open-faults.ts';
+import type { Script } from '../../nemesis/script.ts';
 import { lostWith } from './lost-replicas.ts';
 import type { RoundKind } from './round.ts';
 import type { RoundSession } from './session.ts';
@@ -15,11 +17,7 @@ import type { RoundSession } from './session.ts';
 const streak = 8;
 
 /** How many replicas may be lost for good: a minority if they elect a leader, or else one, or else none. */
-export function* countDispensable(
-  session: RoundSession,
-  round: RoundKind,
-  given: Scenario,
-): Coroutine<number> {
+export function* countDispensable(session: RoundSession, round: RoundKind, given: Scenario): Script<number> {
   const { attacker } = session;
   const { replicas, study, electsLeader } = attacker;
   const minority = (replicas.length - 1) >> 1;
@@ -37,14 +35,14 @@ export function* countDispensable(
 }
 
 /** For each server to which a client sends something during a few writes: one such client. */
-function* usersOfServers(session: RoundSession, round: RoundKind): Coroutine<Map<Machine, Machine>> {
-  const { attacker, readers, longUs } = session;
+function* usersOfServers(session: RoundSession, round: RoundKind): Script<Map<Machine, Machine>> {
+  const { readers, longUs } = session;
   const users = new Map<Machine, Machine>();
   yield* round.prepare(session, 'write');
   for (const reader of readers) {
     const call = session.ask('write', reader);
     yield { us: 2 * longUs, until: () => call.isOver };
-    for (const index of call.contacted) users.set(attacker.run.world.machines[index]!, call.client!);
+    for (const server of call.contacted) users.set(server, call.client!);
   }
   return users;
 }
@@ -54,14 +52,16 @@ function* servesWithout(
   session: RoundSession,
   lost: readonly Machine[],
   user: Machine | undefined,
-): Coroutine<boolean> {
+): Script<boolean> {
   const { attacker, longUs, longestUs } = session;
   const { clients, faults, random, replicas, run, unitUs } = attacker;
   // A crash is the fault that is easiest to notice, since connections are reset and refused.
-  const started = lost.map((replica) => faults.kill(replica, 'keep') ?? faults.silence(replica));
+  const started = lost.map(
+    (replica) => faults.start(build.crash([replica], 'keep')) ?? faults.silence(replica),
+  );
   const others = random.shuffled(replicas.filter((replica) => !lost.includes(replica)));
   const mayAsk = (client: Machine) => client === (user ?? client);
-  function* isServed(): Coroutine<boolean> {
+  function* isServed(): Script<boolean> {
     yield* session.waitUntil(run.world.nowUs + longUs);
     const isTimeUp = attacker.deadline(longestUs);
     for (const access of ['write', 'read'] as const)

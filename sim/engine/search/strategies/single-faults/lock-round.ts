@@ -1,11 +1,12 @@
 /** The round of the workload `mutex`. A lock cannot be read, so rivals keep asking for it while a fault lasts, and after it has ended. */
+
 import type { LockHold } from '../../../../check/index.ts';
 import type { Machine } from '../../../world/machines/machine.ts';
-import type { DirectedCall } from '../attacks/clients.ts';
-import type { Coroutine } from '../attacks/waits.ts';
+import type { DirectedCall } from '../../nemesis/clients.ts';
+import type { Script } from '../../nemesis/script.ts';
 import { callsOfVictim, endOfFault, type RoundFault, type RoundKind, type RoundMove } from './round.ts';
 import type { RoundSession } from './session.ts';
-import { clientRoles } from './steps.ts';
+import { clientRoles } from './step-names.ts';
 
 /** With two rivals, one of them is still asking when the other has got the lock. */
 const rivals = 2;
@@ -28,7 +29,7 @@ function grantOf(session: RoundSession, { client }: DirectedCall): () => LockHol
 }
 
 /** Asks for the lock until a client has been granted it, and returns that client. */
-function* takeLock(session: RoundSession): Coroutine<Machine | undefined> {
+function* takeLock(session: RoundSession): Script<Machine | undefined> {
   const { attacker, readers, longUs, longestUs } = session;
   const isTimeUp = attacker.deadline(longestUs);
   for (let attempt = 0; !isTimeUp(); attempt += 1) {
@@ -42,7 +43,7 @@ function* takeLock(session: RoundSession): Coroutine<Machine | undefined> {
 }
 
 /** Keeps rivals asking for the lock until `isOver` holds. */
-function* compete(session: RoundSession, { victim, atUs }: RoundFault, isOver: () => boolean): Coroutine {
+function* compete(session: RoundSession, { victim, atUs }: RoundFault, isOver: () => boolean): Script {
   const { attacker, readers, holdUs, longUs } = session;
   const { clients, random, run } = attacker;
   let calls: DirectedCall[] = [];

@@ -1,11 +1,13 @@
 /** Adds the tasks of the operator to the activities of a round, so that faults meet their steps like any others. */
+
 import type { CensusActivity } from '../../../run/settings/census.ts';
 import type { OperatorTasks } from '../../../scenario/operator.ts';
 import type { Machine } from '../../../world/machines/machine.ts';
-import type { Attacker } from '../attacks/attacker.ts';
-import type { Coroutine } from '../attacks/waits.ts';
+import type { Attacker } from '../../nemesis/attacker.ts';
+import { build } from '../../nemesis/faults.ts';
+import type { Script } from '../../nemesis/script.ts';
 import type { RoundKind } from './round.ts';
-import { replicaRoles } from './steps.ts';
+import { replicaRoles } from './step-names.ts';
 
 /** The task of each activity, and whether it concerns the leader. A server that is added never leads. */
 const activitiesOf = (tasks: OperatorTasks) =>
@@ -22,10 +24,10 @@ const removedFrom = ({ run, replicas }: Attacker): Machine | undefined =>
   replicas.find(({ id }) => run.world.operator!.isOutside(id));
 
 /** Adds the server again that an earlier round has removed. Returns whether the cluster has all of its members. */
-function* completeCluster(attacker: Attacker): Coroutine<boolean> {
+function* completeCluster(attacker: Attacker): Script<boolean> {
   const operator = attacker.run.world.operator!;
   if (!(yield* attacker.awaitOperator()) || operator.isComplete) return operator.isComplete;
-  attacker.faults.order('add', removedFrom(attacker)!);
+  attacker.faults.request(build.order('add', removedFrom(attacker)!));
   const isAdded = yield* attacker.awaitOperator();
   yield* attacker.heal(1);
   return isAdded && operator.isComplete;
@@ -42,7 +44,7 @@ export function withOperatorTasks(round: RoundKind, tasks: OperatorTasks | undef
       const { task, isOfLeader } = activities.get(activity) ?? {};
       if (task === undefined) return yield* round.prepare(session, activity);
       if (isComplete && task === 'add') {
-        attacker.faults.order('remove', attacker.besides(attacker.leader())[0]!);
+        attacker.faults.request(build.order('remove', attacker.besides(attacker.leader())[0]!));
         yield* attacker.awaitOperator();
       }
       // The server that is added has missed this write.
@@ -55,7 +57,7 @@ export function withOperatorTasks(round: RoundKind, tasks: OperatorTasks | undef
       const leader = attacker.leader();
       const usual = isOfLeader ? leader : (attacker.besides(leader)[0] ?? leader);
       const subject = (task === 'add' && removedFrom(attacker)) || usual;
-      attacker.faults.order(task, subject);
+      attacker.faults.request(build.order(task, subject));
       return {
         client: undefined,
         subject,

@@ -1,16 +1,14 @@
 /** Crosses the steps of a system with the single faults, and divides the pairs among seeds. */
 
 import { maxBy } from '../../../../check/collections.ts';
-import type { Census, DistinctStep } from '../../../run/settings/census.ts';
-import { isOfOperator } from '../../../run/settings/census.ts';
+import { type Census, type DistinctStep, isOfOperator } from '../../../run/settings/census.ts';
 import { serverCount } from '../../../scenario/hosts.ts';
 import { systemKindOf } from '../../../scenario/kind.ts';
 import type { Scenario } from '../../../scenario/scenario.ts';
 import { allowsFault } from '../../../world/faults/permissions.ts';
-import { withSlowDisks } from '../attacks/strategy.ts';
-import { crashes } from '../crashes.ts';
+import { mayCrashSeveral, withSlowDisks } from '../../nemesis/settings.ts';
 import { isOfLocks } from './session.ts';
-import { isClientRole, operatorRoles } from './steps.ts';
+import { isClientRole, operatorRoles } from './step-names.ts';
 import { failedSync, lastFaults, longWait, type SingleFault, singleFaultTable } from './table.ts';
 
 /** A fault, and the step at which it hits. */
@@ -58,7 +56,7 @@ function isAllowed(pair: Pair, given: Scenario): boolean {
       ? given.nemesis!.failsSyncs
       : isAdded || allowsFault(given.nemesis!, needs[0], isSplit ? 'halves' : needs[1]);
   if (!hasFault) return false;
-  if (target === 'all') return serverCount(given) > 1 && crashes.appliesTo(given);
+  if (target === 'all') return serverCount(given) > 1 && mayCrashSeveral(given);
   if (!victimsOf(pair).some(isClientRole)) return true;
   // A client may exit after a failed sync, which would end the sweep.
   if (pair.fault === failedSync) return false;

@@ -1,7 +1,9 @@
 /** What leads up to some of the faults that end a run. */
+
 import type { Machine } from '../../../world/machines/machine.ts';
-import { isInForce } from '../attacks/faults.ts';
-import type { Coroutine } from '../attacks/waits.ts';
+import { build } from '../../nemesis/faults.ts';
+import { isInForce } from '../../nemesis/open-faults.ts';
+import type { Script } from '../../nemesis/script.ts';
 import { lostWith } from './lost-replicas.ts';
 import { type RoundSession, writesMax } from './session.ts';
 
@@ -9,14 +11,11 @@ import { type RoundSession, writesMax } from './session.ts';
  * Keeps a follower down until the others have discarded the log that it needs. Once it is back, a write is accepted that some of the
  * others miss. Returns the replica whose loss then leaves the follower as the only one with all the data, or as part of every majority.
  */
-export function* catchUpFromFarBehind(
-  session: RoundSession,
-  follower: Machine,
-): Coroutine<Machine | undefined> {
+export function* catchUpFromFarBehind(session: RoundSession, follower: Machine): Script<Machine | undefined> {
   const { attacker, longUs, longestUs } = session;
   const { faults, run } = attacker;
   // After a partition, TCP would deliver the whole log after all.
-  const absence = faults.kill(follower, 'keep') ?? faults.silence(follower);
+  const absence = faults.start(build.crash([follower], 'keep')) ?? faults.silence(follower);
   const others = attacker.besides(follower);
   if (absence === undefined || !(yield* session.persist('write', attacker.deadline(longestUs), follower)))
     return undefined;
@@ -27,7 +26,7 @@ export function* catchUpFromFarBehind(
   for (let left = writesMax.count; left > 0 && isInForce(absence) && !isTooCostly(); left -= 1)
     if (!(yield* attacker.write(1, [attacker.leader(others)])) && !(yield* attacker.write(1, others))) break;
   for (const chore of run.world.operator?.chores ?? [])
-    for (const other of others) faults.order(chore, other);
+    for (const other of others) faults.request(build.order(chore, other));
   if (run.world.operator !== undefined) yield* attacker.awaitOperator();
   yield* session.waitUntil(run.world.nowUs + longUs);
   yield* attacker.heal(2);
@@ -48,10 +47,10 @@ export function* catchUpFromFarBehind(
 }
 
 /** A member that is removed while it is cut off does not learn of that, and comes back as if it still belonged to the cluster. */
-export function* removeWhileCutOff(session: RoundSession, member: Machine): Coroutine<Machine | undefined> {
+export function* removeWhileCutOff(session: RoundSession, member: Machine): Script<Machine | undefined> {
   const { attacker, longUs } = session;
   attacker.faults.silence(member);
-  const removal = attacker.faults.order('remove', member);
+  const removal = attacker.faults.request(build.order('remove', member));
   if (removal === undefined) return undefined;
   yield* attacker.awaitOperator();
   yield* session.waitUntil(removal.line.atUs + longUs);

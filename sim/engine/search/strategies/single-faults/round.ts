@@ -1,20 +1,21 @@
 /** Plays one round: prepares a key, injects a fault at a step, and has clients find out what the fault has done. */
+
 import type { CensusActivity } from '../../../run/settings/census.ts';
 import type { TurnPoint } from '../../../world/faults/context.ts';
 import type { Machine } from '../../../world/machines/machine.ts';
-import type { DirectedCall } from '../attacks/clients.ts';
-import type { AttemptedFault } from '../attacks/faults.ts';
-import type { Coroutine } from '../attacks/waits.ts';
+import type { DirectedCall } from '../../nemesis/clients.ts';
+import type { AttemptedFault } from '../../nemesis/open-faults.ts';
+import type { Script } from '../../nemesis/script.ts';
 import type { Pair } from './pairs.ts';
 import type { Reader, RoundSession } from './session.ts';
 import {
   idleServers,
   isClientRole,
+  type NamedStepListener,
   type Occurrence,
-  type StepListener,
   type WatchedCaller,
-  watchSteps,
-} from './steps.ts';
+  watchNamedSteps,
+} from './step-names.ts';
 import { type FaultLength, longWait } from './table.ts';
 
 /** A fault that has met its step. */
@@ -33,7 +34,7 @@ export interface RoundMove {
   readonly name: string;
   /** The faults after which it is played. */
   readonly after: readonly FaultLength[];
-  play(session: RoundSession, injected: RoundFault): Coroutine<unknown>;
+  play(session: RoundSession, injected: RoundFault): Script<unknown>;
 }
 
 export const endOfFault: RoundMove = {
@@ -59,7 +60,7 @@ export interface Performance extends WatchedCaller {
   /** The latest operation of the activity. Absent at rest. */
   call?(): DirectedCall;
   /** Waits until the activity is over, or `until` holds. */
-  finish(until: () => boolean): Coroutine;
+  finish(until: () => boolean): Script;
 }
 
 /** How the rounds of a kind of workload go. */
@@ -70,10 +71,7 @@ export interface RoundKind {
    * Brings a fresh key into the state in which an activity begins.
    * @returns the clients that then have a role, by its name; undefined if the system does not work
    */
-  prepare(
-    session: RoundSession,
-    activity: CensusActivity,
-  ): Coroutine<ReadonlyMap<string, Machine> | undefined>;
+  prepare(session: RoundSession, activity: CensusActivity): Script<ReadonlyMap<string, Machine> | undefined>;
   begin(session: RoundSession, activity: CensusActivity, reader: Reader): Performance;
   readonly moves: readonly RoundMove[];
 }
@@ -90,13 +88,13 @@ export function* perform(
   round: RoundKind,
   activity: CensusActivity,
   attempt: number,
-  listener: StepListener,
+  listener: NamedStepListener,
   until = () => false,
-): Coroutine<Performance> {
+): Script<Performance> {
   const { attacker, readers, operationUs } = session;
   const reader = readers[attempt % readers.length]!;
   const performance = activity === 'rest' ? rest(session, reader) : round.begin(session, activity, reader);
-  const stop = watchSteps(attacker, activity, performance, listener);
+  const stop = watchNamedSteps(attacker, activity, performance, listener);
   yield* performance.finish(until);
   // Replicas may still be at work after the answer.
   yield { us: 2 * operationUs, until };
@@ -116,7 +114,7 @@ const rest = ({ attacker }: RoundSession, { client }: Reader): Performance => ({
 /** The list of the `SingleFaultTally` to which a pair belongs. If the system no longer works, it is for the recovery phase to judge that. */
 export type RoundResult = 'tried' | 'missed' | 'skipped';
 
-export function* playRound(session: RoundSession, round: RoundKind, pair: Pair): Coroutine<RoundResult> {
+export function* playRound(session: RoundSession, round: RoundKind, pair: Pair): Script<RoundResult> {
   const { attacker } = session;
   const first = attacker.random.below(session.readers.length);
   for (let attempt = 0; attempt < (pair.step.activity === 'rest' ? 1 : attemptsMax); attempt += 1) {
@@ -136,10 +134,7 @@ export function* playRound(session: RoundSession, round: RoundKind, pair: Pair):
   return 'missed';
 }
 
-function* endAtOnce(
-  { attacker, operationUs, longestUs }: RoundSession,
-  { pair, fault }: RoundFault,
-): Coroutine {
+function* endAtOnce({ attacker, operationUs, longestUs }: RoundSession, { pair, fault }: RoundFault): Script {
   // A client takes its time to close.
   yield {
     us: pair.fault.needs?.[1] === 'close' ? longestUs : 2 * operationUs,
@@ -153,7 +148,7 @@ function* injectWhenIdle(
   session: RoundSession,
   pair: Pair,
   clients: ReadonlyMap<string, Machine>,
-): Coroutine<RoundFault | undefined> {
+): Script<RoundFault | undefined> {
   const { fault, step } = pair;
   const idle = clients.get(step.actor) ?? idleServers(session.attacker).get(step.actor);
   const actor = idle && fault.prelude ? yield* fault.prelude(session, idle) : idle;
@@ -166,14 +161,14 @@ function* injectAtStep(
   round: RoundKind,
   pair: Pair,
   attempt: number,
-): Coroutine<RoundFault | undefined> {
+): Script<RoundFault | undefined> {
   const { fault, step } = pair;
   // A plan can only repeat a crash in the middle of a turn if that is the turn of a victim.
   const targetsActor = fault.target === 'actor' || (fault.target === 'all' && !isClientRole(step.actor));
   const isCrash = fault.needs?.[0] === 'kill' && targetsActor;
   let occurrence: Occurrence | undefined;
   let injected: RoundFault | undefined;
-  const listener: StepListener = {
+  const listener: NamedStepListener = {
     step(each) {
       if (each.step.name === step.name) occurrence ??= each;
     },

@@ -1,13 +1,14 @@
 /** What the census and the rounds of one run work with: clients that keep to their servers, keys, and the lengths of waits. */
+
 import type { ReadOrWrite } from '../../../run/drivers/pacing.ts';
 import { type Calibration, knownTimeouts } from '../../../run/settings/calibration.ts';
 import type { SearchSubject } from '../../../run/strategy.ts';
 import { progressCheck } from '../../../scenario/progress-bound.ts';
 import type { Scenario } from '../../../scenario/scenario.ts';
 import type { Machine } from '../../../world/machines/machine.ts';
-import { type Attacker, unitUsOf } from '../attacks/attacker.ts';
-import type { DirectedCall } from '../attacks/clients.ts';
-import type { Coroutine } from '../attacks/waits.ts';
+import { type Attacker, unitUsOf } from '../../nemesis/attacker.ts';
+import type { DirectedCall } from '../../nemesis/clients.ts';
+import type { Script } from '../../nemesis/script.ts';
 
 /** A client, and the server that it is sent to. Either may keep a copy of what it has read. */
 export interface Reader {
@@ -97,16 +98,15 @@ export class RoundSession {
 
   /** Gives the clients the next key, so that what one fault has done is not overwritten by the round of another. */
   takeNextKey(): void {
-    this.attacker.run.pacing.keyPlace = this.#keys++;
+    this.attacker.clients.useKey(this.#keys++);
   }
 
   /** Asks the client of a reader or, if that is busy, one that belongs to no reader. */
   ask(access: ReadOrWrite, { client, server }: Reader): DirectedCall {
-    const { clients, run } = this.attacker;
-    const isFree = run.pacing.waiting.some((generator) => generator.client === client);
+    const { clients } = this.attacker;
     const isSpare = (other: Machine) =>
       [...this.readers, ...this.bystanders].every((reader) => reader.client !== other);
-    return clients.ask(access, server, isFree ? (other) => other === client : isSpare);
+    return clients.ask(access, server, clients.isFree(client) ? (other) => other === client : isSpare);
   }
 
   /** Has every reader begin a read, and these bystanders. */
@@ -115,7 +115,7 @@ export class RoundSession {
   }
 
   /** Like `beginReads`, and waits briefly for the answers. */
-  *readEverywhere(bystanders?: readonly Reader[]): Coroutine {
+  *readEverywhere(bystanders?: readonly Reader[]): Script {
     const calls = this.beginReads(bystanders);
     yield { us: this.attacker.unitUs / 4, until: () => calls.every(({ isOver }) => isOver) };
   }
@@ -124,7 +124,7 @@ export class RoundSession {
    * Asks the servers in turn until one has served a client. The pauses grow, so that few events are spent on a long timeout.
    * @param avoided neither this server nor this client is asked, unless there is no other
    */
-  *persist(access: ReadOrWrite, isTimeUp: () => boolean, avoided?: Machine): Coroutine<boolean> {
+  *persist(access: ReadOrWrite, isTimeUp: () => boolean, avoided?: Machine): Script<boolean> {
     const { clients, unitUs, run } = this.attacker;
     const all = [...new Set(this.readers.map(({ server }) => server))];
     const others = all.filter((server) => server !== avoided);
@@ -143,10 +143,10 @@ export class RoundSession {
   }
 
   /** Has one client read and write by turns, as soon as it is free. */
-  *useClient(client: Machine): Coroutine {
-    const { clients, run, unitUs } = this.attacker;
+  *useClient(client: Machine): Script {
+    const { clients, unitUs } = this.attacker;
     const { server } = this.readers.find((reader) => reader.client === client) ?? this.readers[0]!;
-    const isFree = () => run.pacing.waiting.some((generator) => generator.client === client);
+    const isFree = () => clients.isFree(client);
     for (const access of ['read', 'write', 'read', 'write', 'read'] as const) {
       yield { us: 2 * (unitUs + this.holdUs), until: isFree };
       const leader = access === 'write' && this.attacker.electsLeader ? this.attacker.leader() : undefined;
@@ -156,7 +156,7 @@ export class RoundSession {
   }
 
   /** Lets time pass until `untilUs`, or until that has taken so many events. */
-  *waitUntil(untilUs: number, events = waitEventsMax): Coroutine {
+  *waitUntil(untilUs: number, events = waitEventsMax): Script {
     const us = untilUs - this.attacker.run.world.nowUs;
     if (us > 0) yield { us, until: this.attacker.deadline(us, events) };
   }

@@ -12,16 +12,19 @@ import type { RunAside, SearchSubject, Strategy } from '../../../run/strategy.ts
 import { merged } from '../../../scenario/changes.ts';
 import { systemKindOf } from '../../../scenario/kind.ts';
 import { holdsObjects } from '../../../scenario/machines/objects.ts';
-import { formatDuration, rounded } from '../../../scenario/notation/units.ts';
+import { rounded } from '../../../scenario/notation/units.ts';
 import { fixedPaceOf, isOpen } from '../../../scenario/open.ts';
 import type { Scenario } from '../../../scenario/scenario.ts';
-import { Attacker, unitUsOf } from '../attacks/attacker.ts';
-import { withSlowDisks } from '../attacks/strategy.ts';
-import { laboratoryFor, seedFor } from '../attacks/study.ts';
-import { type Coroutine, follow } from '../attacks/waits.ts';
-import { includingClients } from '../client-faults.ts';
-import { crashes } from '../crashes.ts';
-import { mayGoOn } from '../steps/steps.ts';
+import { Attacker, unitUsOf } from '../../nemesis/attacker.ts';
+import { laboratoryFor, seedFor } from '../../nemesis/laboratory.ts';
+import { lead, type Script, withNemesis } from '../../nemesis/script.ts';
+import {
+  clientTimeout,
+  crashingSeveral,
+  includingClients,
+  mayGoOn,
+  withSlowDisks,
+} from '../../nemesis/settings.ts';
 import { takeCensus } from './census.ts';
 import { dataRound } from './data-round.ts';
 import { lockRound } from './lock-round.ts';
@@ -29,7 +32,7 @@ import { withOperatorTasks } from './operator-round.ts';
 import { clientActionsIn, nameOf, type Pair, pairsPerPart, partsOf } from './pairs.ts';
 import { playRound, type RoundKind, type RoundResult } from './round.ts';
 import { isOfLocks, RoundSession, waitsOf } from './session.ts';
-import { replicaRoles } from './steps.ts';
+import { replicaRoles } from './step-names.ts';
 
 /** The rounds decide when the safety phase ends, so these limits are never reached. */
 const [durationUs, shortRunEvents] = [24 * 3_600_000_000, 1_000_000];
@@ -71,8 +74,7 @@ export const singleFaults: Strategy = {
   // It waits for the first write by itself.
   skipsWarmUp: true,
   needsCensus: true,
-  settings(drawn) {
-    const { given, scenario, calibration, census } = drawn;
+  settings({ given, scenario, calibration, census }) {
     if (calibration === undefined || !census?.steps.length) return [];
     const timeoutUs = rounded(2 * unitUsOf(calibration));
     const [clients, keys] = [clientsFor(given), census.drawsKeys ? keysMax : 2];
@@ -83,27 +85,22 @@ export const singleFaults: Strategy = {
       meanUs: timeoutUs,
       maxUs: Math.ceil(longestUs + longUs + 4 * timeoutUs),
     } as const;
-    const timeout = createSetting('workload.timeout', formatDuration(timeoutUs), {
-      temporary: { 'workload.timeout': true },
-      workload: { options: { timeout: timeoutUs / 1000 } },
-    });
     return [
       createSetting('duration', 'as long as its rounds take', { durationUs, shortRunEvents }),
       stopAfter(given, durationUs),
       createSetting('nemesis.lasts', 'as long as its rounds take', { nemesis: { lasts } }),
       createSetting('workload.clients', clients, { workload: { clients } }),
       createSetting('workload.keys', keys, { workload: { keys } }),
-      ...(isOfLocks(given) ? [] : [timeout]),
-      ...crashes.settings!(drawn),
+      ...(isOfLocks(given) ? [] : [clientTimeout(timeoutUs)]),
+      ...crashingSeveral(given),
       ...includingClients(scenario),
       ...withClientActions(given, withSlowDisks(given)),
     ];
   },
-  install(run) {
-    const { nemesis, phases, pacing, calibration, census, world, given, seed } = run;
-    if (nemesis === undefined) return;
+  install: withNemesis((run) => {
+    const { nemesis, phases, calibration, census, world, given, seed } = run;
     if (calibration === undefined || !census?.steps.length) return nemesis.start();
-    const attacker = new Attacker(run, nemesis, calibration);
+    const attacker = new Attacker(run, calibration);
     const replicas = [...Object.values(replicaRoles), ...attacker.replicas.map(({ id }) => id)];
     const parts = partsOf(census, given, (role) => replicas.includes(role));
     const all = parts.flat();
@@ -113,17 +110,13 @@ export const singleFaults: Strategy = {
     const only = seed.changes.get(pairLabel)?.get(0);
     const pairs =
       only === undefined ? parts[number % parts.length]!.flatMap(repeated) : [all[only % all.length]!];
-    nemesis.isStarted = true;
-    phases.atLastMoment(() => pacing.free());
-    // The safety phase only ends between two rounds.
-    phases.safetyEndUsMin = Number.POSITIVE_INFINITY;
     phases.keepRecoveryShort();
     const session = new RoundSession(
       attacker,
       census.entryPoints.map((id) => world.machine(id)),
     );
-    follow(playPart(session, roundFor(given), pairs, all), world, nemesis);
-  },
+    lead(run, playPart(session, roundFor(given), pairs, all));
+  }),
 };
 
 /** Whether only the user's functions keep the phase from cancelling calls. */
@@ -143,8 +136,8 @@ function* playPart(
   round: RoundKind,
   pairs: readonly Pair[],
   all: readonly Pair[],
-): Coroutine {
-  const { phases, world, singleFaults: tally } = session.attacker.run;
+): Script<undefined> {
+  const { world, singleFaults: tally } = session.attacker.run;
   session.takeNextKey();
   let isServing = yield* session.attacker.awaitStart();
   for (const pair of pairs) {
@@ -155,8 +148,6 @@ function* playPart(
   }
   // The recovery phase must not overwrite what the last fault has done.
   session.takeNextKey();
-  phases.safetyEndUsMin = 0;
-  phases.endSafetyAt(world.nowUs + 2);
 }
 
 /** Lists the steps of a system in a run of its own. */

@@ -3,14 +3,16 @@
 import type { DistinctStep } from '../../../run/settings/census.ts';
 import type { TurnPoint } from '../../../world/faults/context.ts';
 import type { Machine } from '../../../world/machines/machine.ts';
-import type { FaultKind } from '../../../world/spec.ts';
-import type { Attacker } from '../attacks/attacker.ts';
-import type { AttemptedFault } from '../attacks/faults.ts';
-import type { Coroutine } from '../attacks/waits.ts';
+import type { Fault, FaultKind } from '../../../world/spec.ts';
+import type { Attacker } from '../../nemesis/attacker.ts';
+import { build } from '../../nemesis/faults.ts';
+import type { AttemptedFault } from '../../nemesis/open-faults.ts';
+import type { Script } from '../../nemesis/script.ts';
+import { type AimedFault, aimedFaultsFor, cutLink, lostMessage, type StepType } from '../../nemesis/table.ts';
 import { lostWith } from './lost-replicas.ts';
 import { catchUpFromFarBehind, removeWhileCutOff } from './preludes.ts';
 import type { RoundSession } from './session.ts';
-import { clientRoles, isClientRole, isOfClient, type Occurrence } from './steps.ts';
+import { clientRoles, isClientRole, isOfClient, type Occurrence } from './step-names.ts';
 
 /**
  * - `instant`: it is over at once, like a reboot.
@@ -40,7 +42,7 @@ export interface SingleFault {
   readonly rounds?: number;
   suits(step: DistinctStep): boolean;
   /** What comes before a fault at an idle step. Returns the machine that the fault then hits, or undefined if it cannot go ahead. */
-  prelude?(session: RoundSession, actor: Machine): Coroutine<Machine | undefined>;
+  prelude?(session: RoundSession, actor: Machine): Script<Machine | undefined>;
   start(aim: Aim): AttemptedFault;
 }
 
@@ -72,13 +74,15 @@ const lossForGood: SingleFault = {
   target: 'actor',
   suits: isIdle,
   start({ attacker, actor }) {
-    const { faults, run } = attacker;
-    const minority = lostWith(attacker, actor, attacker.run.census!.dispensable);
+    const { nemesis, recovery, kind, census } = attacker.run;
+    const minority = lostWith(attacker, actor, census!.dispensable);
+    const lose = (fault: Fault) => nemesis.inject(fault, { label: 'loss for good' });
     // A client that calls the functions of a frozen process would be frozen with it.
-    const mayFreeze = run.kind.runsClientCode || !run.kind.callsFunctions;
-    return (
-      (mayFreeze ? faults.loseForGood(minority, 'pause') : undefined) ?? faults.loseForGood(minority, 'kill')
-    );
+    const mayFreeze = kind.runsClientCode || !kind.callsFunctions;
+    const started =
+      (mayFreeze ? lose(build.pause(minority)) : undefined) ?? lose(build.kill(minority, 'lose-all'));
+    if (started !== undefined) recovery.doWithout(started.down);
+    return started;
   },
 };
 
@@ -109,9 +113,29 @@ export const failedSync: SingleFault = {
   needs: ['disk', 'failed-sync'],
   target: 'actor',
   suits: ({ type, activity }) => type === 'sync' && activity !== 'rest',
-  start: ({ attacker, actor }) => attacker.faults.failSyncs(actor),
+  start: ({ attacker, actor }) => attacker.faults.start(build.failedSyncs(actor)),
 };
 
+const stepTypes: Partial<Record<DistinctStep['type'], StepType>> = {
+  idle: 'operation',
+  datagram: 'datagram',
+  segment: 'link',
+  change: 'write',
+  sync: 'write',
+};
+
+/** A fault of the table that all searches share. */
+const singly = (fault: AimedFault): SingleFault => ({
+  name: fault.name,
+  lasts: fault.forUs === undefined ? 'long' : 'instant',
+  needs: fault.needs,
+  target: fault.hits === 'link' ? 'link' : 'actor',
+  suits: ({ type }) => fault.at.includes(stepTypes[type]!),
+  start: ({ attacker: { faults, run }, actor, message }) =>
+    faults.start(fault.build({ victim: actor, message }, run.nemesis)),
+});
+
+/** The order decides between pairs that are equally new. */
 export const singleFaultTable: readonly SingleFault[] = [
   longWait,
   {
@@ -120,7 +144,7 @@ export const singleFaultTable: readonly SingleFault[] = [
     needs: ['pause'],
     target: 'actor',
     suits: (step) => isFirstOfTurn(step) && step.type !== 'change',
-    start: ({ attacker, actor }) => attacker.faults.pause(actor),
+    start: ({ attacker, actor }) => attacker.faults.start(build.pause(actor)),
   },
   {
     name: 'isolation',
@@ -138,7 +162,7 @@ export const singleFaultTable: readonly SingleFault[] = [
     needs: ['kill'],
     target: 'actor',
     suits: isOrdinary,
-    start: ({ attacker, actor, point }) => attacker.faults.killAll([actor], 'lose-all', point),
+    start: ({ attacker, actor, point }) => attacker.faults.start(build.crash([actor], 'lose-all'), point),
   },
   {
     name: 'long power failure',
@@ -146,7 +170,7 @@ export const singleFaultTable: readonly SingleFault[] = [
     needs: ['kill'],
     target: 'actor',
     suits: (step) => isOrdinary(step) && step.type !== 'change',
-    start: ({ attacker, actor, point }) => attacker.faults.killAll([actor], 'lose-all', point),
+    start: ({ attacker, actor, point }) => attacker.faults.start(build.crash([actor], 'lose-all'), point),
   },
   {
     name: 'crash of the process',
@@ -154,7 +178,7 @@ export const singleFaultTable: readonly SingleFault[] = [
     needs: ['kill'],
     target: 'actor',
     suits: (step) => isIdle(step) || isOfFiles(step),
-    start: ({ attacker, actor, point }) => attacker.faults.killAll([actor], 'keep', point),
+    start: ({ attacker, actor, point }) => attacker.faults.start(build.crash([actor], 'keep'), point),
   },
   {
     name: 'reboot of all servers',
@@ -163,7 +187,7 @@ export const singleFaultTable: readonly SingleFault[] = [
     target: 'all',
     suits: (step) => isIdle(step) || step.activity === 'write',
     start: ({ attacker, point }) =>
-      attacker.faults.killAll(attacker.run.world.serverMachines, 'lose-all', point),
+      attacker.faults.start(build.crash(attacker.run.world.serverMachines, 'lose-all'), point),
   },
   {
     name: 'torn write',
@@ -173,7 +197,7 @@ export const singleFaultTable: readonly SingleFault[] = [
     // Each of the two sectors survives in half of the cases.
     rounds: 6,
     suits: ({ type }) => type === 'crossing',
-    start: ({ attacker, actor, point }) => attacker.faults.killAll([actor], 'torn', point),
+    start: ({ attacker, actor, point }) => attacker.faults.start(build.crash([actor], 'torn'), point),
   },
   {
     name: 'stalled disk',
@@ -184,14 +208,7 @@ export const singleFaultTable: readonly SingleFault[] = [
     start: ({ attacker, actor, longUs }) => attacker.faults.slowDisk(actor, longUs, longUs / 8),
   },
   failedSync,
-  {
-    name: 'cut link',
-    lasts: 'long',
-    needs: ['partition', 'bridge'],
-    target: 'link',
-    suits: isMessage,
-    start: ({ attacker, message }) => attacker.faults.separate([message!.from], [message!.to]),
-  },
+  singly(cutLink),
   {
     name: 'client and server split off',
     lasts: 'long',
@@ -201,9 +218,11 @@ export const singleFaultTable: readonly SingleFault[] = [
     start({ attacker: { faults, run }, message }) {
       const pair = [message!.to, message!.from];
       const { serverMachines, clientMachines } = run.world;
-      return faults.separate(
-        pair,
-        [...serverMachines, ...clientMachines].filter((each) => !pair.includes(each)),
+      return faults.start(
+        build.separate(
+          pair,
+          [...serverMachines, ...clientMachines].filter((each) => !pair.includes(each)),
+        ),
       );
     },
   },
@@ -213,7 +232,7 @@ export const singleFaultTable: readonly SingleFault[] = [
     needs: ['pause'],
     target: 'receiver',
     suits: isMessage,
-    start: ({ attacker, message }) => attacker.faults.pause(message!.to),
+    start: ({ attacker, message }) => attacker.faults.start(build.pause(message!.to)),
   },
   {
     name: 'receiver reboots',
@@ -221,16 +240,9 @@ export const singleFaultTable: readonly SingleFault[] = [
     needs: ['kill'],
     target: 'receiver',
     suits: isMessage,
-    start: ({ attacker, message }) => attacker.faults.kill(message!.to, 'lose-all'),
+    start: ({ attacker, message }) => attacker.faults.start(build.crash([message!.to], 'lose-all')),
   },
-  {
-    name: 'lost message',
-    lasts: 'instant',
-    needs: ['packet', 'loss'],
-    target: 'link',
-    suits: ({ type }) => type === 'datagram',
-    start: ({ attacker, message }) => attacker.faults.lose(message!),
-  },
+  singly(lostMessage),
   {
     name: 'reset connection',
     lasts: 'instant',
@@ -238,7 +250,7 @@ export const singleFaultTable: readonly SingleFault[] = [
     target: 'link',
     // The message still arrives, and the reset meets what its receiver sends next. A client that has its answer sends nothing.
     suits: ({ type, receiver }) => type === 'segment' && !isClientRole(receiver),
-    start: ({ attacker, message }) => attacker.faults.reset(message!.to),
+    start: ({ attacker, message }) => attacker.faults.start(build.reset(message!.to)),
   },
   {
     name: 'message overtaken by a write',
@@ -262,7 +274,7 @@ export const singleFaultTable: readonly SingleFault[] = [
     needs: ['client', 'cancel'],
     target: 'caller',
     suits: (step) => step.isCancellable && isFirstOfTurn(step) && step.type !== 'change',
-    start: ({ attacker, caller }) => attacker.faults.tell(caller!, 'cancel'),
+    start: ({ attacker, caller }) => attacker.faults.request(build.tell(caller!, 'cancel')),
   },
   {
     name: 'closed client',
@@ -271,7 +283,7 @@ export const singleFaultTable: readonly SingleFault[] = [
     target: 'caller',
     // It closes once its operation has ended, so the last step of that is as good as any.
     suits: (step) => (isIdle(step) ? isClientRole(step.actor) : isFirstAnswer(step)),
-    start: ({ attacker, actor, caller = actor }) => attacker.faults.tell(caller, 'close'),
+    start: ({ attacker, actor, caller = actor }) => attacker.faults.request(build.tell(caller, 'close')),
   },
   {
     name: 'removal',
@@ -279,7 +291,10 @@ export const singleFaultTable: readonly SingleFault[] = [
     needs: ['members'],
     target: 'actor',
     suits: (step) => isIdle(step) && !isClientRole(step.actor),
-    start: ({ attacker, actor }) => attacker.faults.order('remove', actor),
+    start: ({ attacker, actor }) => attacker.faults.request(build.order('remove', actor)),
   },
+  ...aimedFaultsFor('single-faults')
+    .filter((fault) => fault !== cutLink && fault !== lostMessage)
+    .map(singly),
   ...Object.values(lastFaults),
 ];

@@ -5,16 +5,25 @@
 
 import type { HostId } from '../../../../../protocols/host.ts';
 import type { RandomStream } from '../../../kernel/choices.ts';
-import type { RunContext } from '../../../run/strategy.ts';
 import { replicasAmong } from '../../../scenario/hosts.ts';
 import { isRequest } from '../../../world/fault-traits.ts';
 import type { StartedFault } from '../../../world/faults/faults.ts';
-import type { Nemesis } from '../../../world/faults/nemesis.ts';
 import type { Machine } from '../../../world/machines/machine.ts';
 import type { Timeouts } from '../../../world/machines/timeouts.ts';
 import type { Fault } from '../../../world/spec.ts';
-import { isWornOut, restartInstantly, someOf } from '../aim.ts';
-import { planStop, type StoppingKind, stoppingKinds } from '../stops.ts';
+import { build } from '../../nemesis/faults.ts';
+import { someOf } from '../../nemesis/odds.ts';
+import { type NemesisRun, soon } from '../../nemesis/script.ts';
+import type { PeerMessage } from '../../nemesis/steps.ts';
+import {
+  isWornOut,
+  isWorthKilling,
+  planStop,
+  restartInstantly,
+  type StoppingKind,
+  stoppingKinds,
+} from '../../nemesis/stops.ts';
+import { type AimedFault, aimedFaultsFor } from '../../nemesis/table.ts';
 import { exchangeableIn } from './changes.ts';
 
 /**
@@ -54,10 +63,9 @@ const anyBlow: readonly Blow[] = [
 const untilEnded = Number.POSITIVE_INFINITY;
 
 export class DirectedFaults {
-  readonly #run: RunContext;
-  readonly #nemesis: Nemesis;
+  readonly #run: NemesisRun;
   readonly #timeouts: Timeouts;
-  readonly #blows: readonly Blow[];
+  readonly #blows: readonly (Blow | AimedFault)[];
   /** How often a server that is cut off is restarted, too. */
   readonly #restartQuarters: number;
   /** Whether a server that is hit also loses track of time, so that it may not notice that it has been replaced. */
@@ -71,11 +79,10 @@ export class DirectedFaults {
   #count = 0;
 
   /** The faults that are in force already count as one injection. */
-  constructor(run: RunContext, nemesis: Nemesis, timeouts: Timeouts, random: RandomStream) {
+  constructor(run: NemesisRun, timeouts: Timeouts, random: RandomStream) {
     this.#run = run;
-    this.#nemesis = nemesis;
     this.#timeouts = timeouts;
-    this.#blows = random.pick(blowMixes);
+    this.#blows = [...random.pick(blowMixes), ...aimedFaultsFor('steps')];
     this.#restartQuarters = random.pick([0, 0, 1, 2]);
     this.#clientQuarters = random.pick([0, 0, 0, 2]);
     this.#distortsTime = random.below(3) === 0;
@@ -85,10 +92,14 @@ export class DirectedFaults {
     this.#inForce = earlier.length > 0 ? [earlier] : [];
   }
 
-  /** Returns the server that it has aimed at. */
+  /**
+   * Returns the server that it has aimed at.
+   * @param message what it has just sent, if anything
+   */
   injectAtServer(
     actor: Machine,
     informant: Machine | undefined,
+    message: PeerMessage | undefined,
     blows: 'usual' | 'any',
     random: RandomStream,
   ): Machine {
@@ -99,7 +110,12 @@ export class DirectedFaults {
     );
     const other = others.length > 0 ? random.pick(others) : actor;
     const blow = random.pick(blows === 'any' ? anyBlow : this.#blows);
-    if (blow === 'none') return actor;
+    if (typeof blow === 'object' && (message !== undefined || blow.hits !== 'link'))
+      this.#begin(
+        blow.build({ victim: actor, message }, this.#run.nemesis),
+        blow.forUs ?? this.#outageUs(random),
+      );
+    if (blow === 'none' || typeof blow === 'object') return actor;
     const victim = blow === 'other' ? other : blow === 'forget' ? (informant ?? other) : actor;
     if (blow === 'restart' || blow === 'forget' || random.below(4) < this.#restartQuarters)
       this.restart(blow !== 'forget' && random.below(4) === 0 ? other : actor);
@@ -142,8 +158,7 @@ export class DirectedFaults {
    */
   abandon(client: Machine, victim: Machine, random: RandomStream): void {
     const { world } = this.#run;
-    if (this.#nemesis.permissions.mayKill(client) && !isWornOut(client, world) && random.below(2) === 0)
-      this.restart(client);
+    if (isWorthKilling(this.#run, client) && random.below(2) === 0) this.restart(client);
     else {
       const near = random.below(2) === 0 ? victim : undefined;
       this.#cutClient(
@@ -155,7 +170,7 @@ export class DirectedFaults {
 
   /** Returns false if the machine may not be restarted now. */
   restart(machine: Machine): boolean {
-    return restartInstantly(machine, this.#label(), this.#nemesis, this.#run.world);
+    return restartInstantly(this.#run, machine, this.#label());
   }
 
   /** To be called when an operation of a client has ended. */
@@ -163,7 +178,7 @@ export class DirectedFaults {
     const { world, faults } = this.#run;
     const cut = this.#clientCuts.get(client);
     this.#clientCuts.delete(client);
-    if (cut !== undefined) world.at(world.nowUs + 1, () => faults.endNow(cut));
+    if (cut !== undefined) soon(world, () => faults.endNow(cut));
   }
 
   endAll(): void {
@@ -185,14 +200,13 @@ export class DirectedFaults {
   /** Just shorter or longer than a timeout. */
   #outageUs(random: RandomStream): number {
     const { all } = this.#timeouts;
-    const timeoutUs = all.length > 0 ? random.pick(all) : this.#nemesis.typicalGapUs;
+    const timeoutUs = all.length > 0 ? random.pick(all) : this.#run.nemesis.typicalGapUs;
     return Math.ceil(timeoutUs * random.pick([0.1, 0.9, 1.1, 1.1, 2.2]));
   }
 
   #cutClient(client: Machine, far: readonly HostId[]): void {
-    const variant = far.length < this.#run.world.serverMachines.length ? 'bridge' : 'halves';
-    if (this.#clientCuts.has(client) || !this.#nemesis.permissions.allows('partition', variant)) return;
-    const started = this.#separate(client, far, untilEnded);
+    if (this.#clientCuts.has(client) || far.length === 0) return;
+    const started = this.#begin(build.separate([client], far), untilEnded);
     if (started !== undefined) this.#clientCuts.set(client, started);
   }
 
@@ -207,13 +221,12 @@ export class DirectedFaults {
     lastsUs: number,
     random: RandomStream,
   ): StartedFault | undefined {
-    const { world } = this.#run;
-    const nemesis = this.#nemesis;
+    const { world, nemesis } = this.#run;
     const { permissions } = nemesis;
     if (!permissions.mayTarget(victim)) return undefined;
     const stop = (kind: StoppingKind) => {
       const planned =
-        kind === 'kill' && isWornOut(victim, world) ? undefined : planStop(victim, kind, nemesis, world);
+        kind === 'kill' && isWornOut(victim, world) ? undefined : planStop(this.#run, victim, kind);
       return planned && nemesis.begin({ ...planned, lastsUs });
     };
     const started = blow === 'crash' ? stop('kill') : blow === 'pause' ? stop('pause') : undefined;
@@ -226,35 +239,24 @@ export class DirectedFaults {
       random.below(3) === 0
     ) {
       const [from, to] = random.shuffled([[victim.id], others]);
-      return this.#partition({ kind: 'partition', shape: 'one-way', from: from!, to: to! }, lastsUs);
+      return this.#begin(build.block(from!, to!), lastsUs);
     }
     if (permissions.allows('partition', blow === 'links' ? 'bridge' : 'halves'))
-      return this.#separate(victim, far, lastsUs);
+      return others.length > 0 ? this.#begin(build.separate([victim], others), lastsUs) : undefined;
     const kinds = stoppingKinds.filter((kind) => permissions.allows(kind));
     return kinds.length > 0 ? stop(random.pick(kinds)) : undefined;
   }
 
-  #separate({ id }: Machine, far: readonly HostId[], lastsUs: number): StartedFault | undefined {
-    const others = far.filter((other) => other !== id);
-    if (others.length === 0) return undefined;
-    return this.#partition({ kind: 'partition', shape: 'groups', groups: [[id], others] }, lastsUs);
+  #begin(fault: Fault, lastsUs: number): StartedFault | undefined {
+    const { nemesis } = this.#run;
+    return nemesis.allows(fault) ? nemesis.begin({ label: this.#label(), fault, lastsUs }) : undefined;
   }
 
-  #partition(fault: Fault, lastsUs: number): StartedFault | undefined {
-    return this.#nemesis.begin({
-      label: this.#label(),
-      kind: { kind: 'partition', weight: 1 },
-      fault,
-      lastsUs,
-    });
-  }
-
-  #distortClock({ id }: Machine, lastsUs: number): StartedFault | undefined {
-    const nemesis = this.#nemesis;
+  #distortClock(victim: Machine, lastsUs: number): StartedFault | undefined {
+    const { nemesis } = this.#run;
     const draft = nemesis.draftOf('clock');
     return (
-      draft &&
-      nemesis.begin({ ...draft, lastsUs, fault: Object.assign(nemesis.drawFault(draft), { targets: [id] }) })
+      draft && nemesis.begin({ ...draft, lastsUs, fault: build.aimedAt(nemesis.drawFault(draft), victim) })
     );
   }
 

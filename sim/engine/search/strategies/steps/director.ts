@@ -2,36 +2,40 @@
  * Decides when clients act, together with the faults. Busy clients repair what a fault has left behind: a new write makes logs agree, and
  * a retry delivers a stranded write to the next leader. Here a client only acts when a step asks it to. A step waits until the system
  * answers, lets one write go, and injects a fault at some moment of that write, or during the recovery from the step before.
- *
- * The steps are generators that yield what they wait for.
  */
+
 import type { RandomStream } from '../../../kernel/choices.ts';
 import type { PacedGenerator, ReadOrWrite } from '../../../run/drivers/pacing.ts';
 import { commonTimeoutsUs } from '../../../run/settings/slow.ts';
-import type { RunContext } from '../../../run/strategy.ts';
-import type { Nemesis } from '../../../world/faults/nemesis.ts';
+import type { StartedFault } from '../../../world/faults/faults.ts';
 import type { Machine } from '../../../world/machines/machine.ts';
 import type { Timeouts } from '../../../world/machines/timeouts.ts';
-import { listens } from '../aim.ts';
-import { allowedFates, MessageFaults } from '../message-faults.ts';
-import { MemberChanges } from './changes.ts';
+import { DirectedClients, preferReads } from '../../nemesis/clients.ts';
+import { allowedFates, MessageFaults } from '../../nemesis/message-faults.ts';
+import type { Moments, StepMoment } from '../../nemesis/moments.ts';
+import {
+  after,
+  finishSafety,
+  type NemesisRun,
+  next,
+  play,
+  playDuringFaults,
+  type Script,
+  sleep,
+  soon,
+} from '../../nemesis/script.ts';
+import { listens } from '../../nemesis/steps.ts';
+import { beginChange } from './changes.ts';
 import { DirectedFaults } from './directed-faults.ts';
-import type { Moments, StepMoment } from './moments.ts';
 
 /** A wait ends with the first of these, or when the director's timeout expires. */
-interface Wait {
+interface Awaited {
   /** A moment, whose odds are one in so many. */
   readonly oneIn?: number | undefined;
   /** The end of an operation. */
   endsWith?(generator: PacedGenerator, isOk: boolean): boolean;
-  /** A condition that is tested after each turn of any machine. */
-  until?(): boolean;
-  /** A length of time, which takes the place of the director's timeout. */
-  readonly forUs?: number;
+  until?(): unknown;
 }
-
-/** A wait results in the moment that has ended it, if any. */
-type Steps<Result = void> = Generator<Wait, Result, StepMoment | undefined>;
 
 /**
  * What the fault of a step hits:
@@ -77,12 +81,14 @@ export interface RunKnowledge {
 }
 
 export class Director {
-  readonly #run: RunContext;
-  readonly #nemesis: Nemesis;
+  readonly #run: NemesisRun;
+  readonly #clients: DirectedClients;
   readonly #timeouts: Timeouts;
   readonly #moments: Moments;
   readonly #faults: DirectedFaults;
-  readonly #changes: MemberChanges | undefined;
+  readonly #changesMembers: boolean;
+  /** The changes of the members since the last fault. */
+  readonly #changes: StartedFault[] = [];
   readonly #lateMessages: MessageFaults;
   readonly #random: RandomStream;
   readonly #aims: readonly Aim[];
@@ -99,48 +105,50 @@ export class Director {
   #hasHeldBack = false;
   #silenceEventsLeft: number;
   #stepsLeft = 0;
-  #steps: Steps | undefined;
-  #wait: Wait | undefined;
+  #dropScript: (() => void) | undefined;
+  #awaited: Awaited | undefined;
+  #endWait = () => {};
 
   /** @param label names its random choices */
-  constructor(run: RunContext, nemesis: Nemesis, { timeouts, moments }: RunKnowledge, label: string) {
-    const { world, pacing } = run;
+  constructor(run: NemesisRun, { timeouts, moments }: RunKnowledge, label: string) {
+    const { world, nemesis } = run;
+    const { permissions } = nemesis;
     const random = world.choices.stream(label);
     this.#run = run;
-    this.#nemesis = nemesis;
     this.#timeouts = timeouts;
     this.#random = random;
     this.#moments = moments;
-    this.#faults = new DirectedFaults(run, nemesis, timeouts, random);
-    this.#changes = MemberChanges.of(run, nemesis);
+    this.#faults = new DirectedFaults(run, timeouts, random);
+    this.#changesMembers = world.membership !== undefined && permissions.allows('members');
     const aims = random.pick(aimMixes);
-    this.#aims = this.#changes ? ['change', 'change', 'change', 'recovery', ...aims.slice(0, 2)] : aims;
+    this.#aims = this.#changesMembers
+      ? ['change', 'change', 'change', 'recovery', ...aims.slice(0, 2)]
+      : aims;
     this.#abandonQuarters = random.pick([0, 2, 4, 4]);
     this.#lateQuarters = random.pick([0, 0, 1, 3]);
     this.#targetsClients = random.below(2) === 0 || this.#lateQuarters > 1;
     this.#bystander = random.below(2) === 0 ? world.clientMachines.at(-1) : undefined;
     this.#endsInSilence = random.below(2) === 0;
     this.#silenceEventsLeft = random.pick([0, 0, 0, silenceEventsMax]);
-    const fates = allowedFates(nemesis).filter((fate) => fate === 'held' || fate === 'copied');
-    this.#lateMessages = new MessageFaults(run, nemesis, { fates, spans: [], isolates: false }, label);
+    this.#lateMessages = new MessageFaults(run, { fates: ['held', 'copied'], spans: [] }, label);
     if (random.below(4) === 0) this.#lateMessages.hitRareKinds();
     // A correct system ignores late copies, so they take nothing away from the steps.
-    if (fates.includes('copied') && random.below(2) === 0) {
-      const style = { fates: ['copied'], spans: ['write', 'write', 'timeout'], isolates: false } as const;
-      new MessageFaults(run, nemesis, style, `${label} copies`).hitRareKinds();
-    }
-    pacing.isDirected = true;
+    if (allowedFates(nemesis).includes('copied') && random.below(2) === 0)
+      new MessageFaults(
+        run,
+        { fates: ['copied'], spans: ['write', 'write', 'timeout'] },
+        `${label} copies`,
+      ).hitRareKinds();
+    this.#clients = new DirectedClients(run, random);
     // To wait between two operations is no worse for a client than to be paused.
-    const { permissions } = nemesis;
-    pacing.holdUsMax =
-      permissions.allows('pause') && random.below(2) === 0
-        ? (client) => (permissions.mayTarget(client) ? nemesis.lastsUsMax : 0)
-        : undefined;
-    pacing.onEnd = (generator, isOk) => {
+    const pauseUsMaxOf = (client: Machine) => (permissions.mayTarget(client) ? nemesis.lastsUsMax : 0);
+    this.#clients.holdWithinGroups(
+      permissions.allows('pause') && random.below(2) === 0 ? pauseUsMaxOf : undefined,
+    );
+    this.#clients.onEnd = (generator, isOk) => {
       this.#faults.reconnect(generator.client);
-      if (this.#wait?.endsWith?.(generator, isOk)) this.#endWait();
+      if (this.#awaited?.endsWith?.(generator, isOk)) this.#endWait();
     };
-    world.observers.subscribe({ turn: () => void (this.#wait?.until?.() && this.#endWait()) });
     this.#heedNearMisses();
   }
 
@@ -148,13 +156,12 @@ export class Director {
   #heedNearMisses(): void {
     const { world, nearMisses } = this.#run;
     const counts = new Map<string, number>();
-    const isDirecting = () => this.#steps !== undefined && this.#stepsLeft >= 0;
+    const isDirecting = () => this.#stepsLeft >= 0;
     nearMisses.subscribe(({ name, source, machine }) => {
       if (source === 'hint' || !isDirecting()) return;
       const count = (counts.get(name) ?? 0) + 1;
       counts.set(name, count);
-      if (this.#random.below(4 * count) === 0)
-        world.at(world.nowUs + 1, () => isDirecting() && this.pressOn(machine));
+      if (this.#random.below(4 * count) === 0) soon(world, () => isDirecting() && this.pressOn(machine));
     });
   }
 
@@ -162,7 +169,7 @@ export class Director {
   start(): void {
     // Many steps share the cost of the start and the recovery. Runs are short if what matters is the last step before the silence,
     // or if they change the members, since each abandoned change rules out further ones for its server.
-    const isShort = this.#endsInSilence || this.#changes !== undefined;
+    const isShort = this.#endsInSilence || this.#changesMembers;
     this.#stepsLeft = this.#random.pick(isShort ? [4, 8, 12] : [32, 48, 64]);
     this.#play(this.#fromStart());
   }
@@ -176,47 +183,51 @@ export class Director {
     this.#play(this.#fromNearMiss(actor));
   }
 
-  *#fromStart(): Steps {
-    const { pacing, faults } = this.#run;
-    const isReady = () => pacing.waiting.length > 0;
-    while (faults.areHeld) yield { until: () => !faults.areHeld };
-    const hasBegun = () => isReady() || pacing.busy.length > 0;
-    for (let waits = 0; waits < startWaitsMax && !hasBegun(); waits += 1) yield { until: hasBegun };
-    if (!isReady()) yield { until: isReady };
+  *#fromStart(): Script {
+    const { faults, nemesis } = this.#run;
+    const isReady = () => this.#clients.free > 0;
+    while (faults.areHeld) yield* this.#await({ until: () => !faults.areHeld });
+    const hasBegun = () => isReady() || this.#clients.busy.length > 0;
+    for (let waits = 0; waits < startWaitsMax && !hasBegun(); waits += 1)
+      yield* this.#await({ until: hasBegun });
+    if (!isReady()) yield* this.#await({ until: isReady });
     if (!isReady()) {
       // Clients whose generator does not call `think` cannot be directed, so they get random faults.
-      pacing.free();
-      pacing.hasNeverWaited = true;
-      this.#nemesis.start();
+      this.#clients.giveUp();
+      this.#stepsLeft = -1;
+      nemesis.start();
       return;
     }
     if (this.#random.below(4) > 0) yield* this.#untilAnswered();
     if (this.#bystander !== undefined) yield* this.#readEverywhere();
     // The quorums of an even number of members overlap differently.
-    if (this.#changes !== undefined && this.#random.below(3) > 0)
-      yield { until: this.#changes.begin(this.#random) ?? (() => true) };
+    if (this.#changesMembers && this.#random.below(3) > 0) {
+      // If no change is possible, the wait ends with the next turn.
+      const { event } = this.#run.world.loop;
+      yield* this.#await({ until: this.#beginChange() ?? (() => this.#run.world.loop.event > event) });
+    }
     yield* this.#remainingSteps();
   }
 
   /** Injects a fault at once, or lets an operation meet the near miss: before the fault, or right after it. */
-  *#fromNearMiss(actor: Machine): Steps {
+  *#fromNearMiss(actor: Machine): Script {
     const random = this.#random;
     const operation = random.pick(['none', 'none', 'before', 'after'] as const);
     const moment = operation === 'before' ? yield* this.#anyOperation(random.pick([2, 4])) : undefined;
-    this.#inject(moment?.actor ?? actor, 'any');
+    this.#inject(moment ?? { actor }, 'any');
     if (operation === 'after') yield* this.#anyOperation(undefined);
     yield* this.#remainingSteps();
   }
 
-  *#anyOperation(oneIn: number | undefined): Steps<StepMoment | undefined> {
+  *#anyOperation(oneIn: number | undefined): Script<StepMoment | undefined> {
     const random = this.#random;
-    const until = random.below(4) > 0 ? this.#changes?.begin(random) : undefined;
-    if (until !== undefined) return yield { until, oneIn };
+    const until = random.below(4) > 0 ? this.#beginChange() : undefined;
+    if (until !== undefined) return yield* this.#await({ until, oneIn });
     const generator = this.#release(random.pick(['read', 'write']));
-    return yield { oneIn, endsWith: (ended) => ended === generator || generator === undefined };
+    return yield* this.#await({ oneIn, endsWith: (ended) => ended === generator || generator === undefined });
   }
 
-  *#remainingSteps(): Steps {
+  *#remainingSteps(): Script {
     const random = this.#random;
     while (this.#stepsLeft-- > 0) {
       const moment = yield* this.#step(random.pick(this.#aims));
@@ -225,51 +236,51 @@ export class Director {
         if (random.below(4) > 0) yield* this.#overtake();
       } else if (this.#lateMessages.receivers.length > 0 && random.below(3) === 0)
         yield* this.#deliverAfterRestart();
-      else this.#inject(moment?.actor);
+      else this.#inject(moment ?? {});
     }
     yield* this.#finish();
   }
 
   /** Lets whole operations overtake the messages that are held. Those then arrive, and clients read before a write can repair the damage. */
-  *#overtake(): Steps {
+  *#overtake(): Script {
     for (const wanted of this.#random.pick(overtakers)) {
       const generator = this.#release(wanted);
-      if (generator !== undefined) yield { endsWith: (ended) => ended === generator };
+      if (generator !== undefined) yield* this.#await({ endsWith: (ended) => ended === generator });
     }
     this.#lateMessages.releaseAll();
-    yield { forUs: this.#shortUs / 4 };
+    yield { us: this.#shortUs / 4 };
     yield* this.#readEverywhere();
   }
 
   /** Sometimes starts no operation for longer than a timeout, so that what clients keep fresh expires: a session, a lease or a cached entry. */
-  *#maybeKeepSilent(): Steps {
+  *#maybeKeepSilent(): Script {
     const { world } = this.#run;
     const random = this.#random;
     if (this.#silenceEventsLeft <= 0 || random.below(4) > 0) return;
     const timeoutUs = random.pick(random.pick([commonTimeoutsUs, [this.#longestUs]]));
-    const forUs = Math.min(1.1 * timeoutUs, (this.#nemesis.untilUs - world.nowUs) / 2);
+    const forUs = Math.min(1.1 * timeoutUs, (this.#run.nemesis.untilUs - world.nowUs) / 2);
     const lastEvent = world.loop.event + this.#silenceEventsLeft;
-    yield { forUs, until: () => world.loop.event >= lastEvent };
+    yield { us: forUs, until: () => world.loop.event >= lastEvent };
     this.#silenceEventsLeft = lastEvent - world.loop.event;
   }
 
   /** Lets old messages meet a machine that has only just restarted, and knows no more than it has stored. */
-  *#deliverAfterRestart(): Steps {
+  *#deliverAfterRestart(): Script {
     const { world } = this.#run;
     const receiver = this.#random.pick(this.#lateMessages.receivers);
     const { boots } = receiver;
     if (world.serverMachines.includes(receiver) && this.#faults.restart(receiver))
-      yield { until: () => receiver.boots > boots && listens(receiver, world) };
+      yield* this.#await({ until: () => receiver.boots > boots && listens(receiver, world) });
     this.#lateMessages.releaseAll();
   }
 
   /** Returns the moment at which to inject the fault. */
-  *#step(aim: Aim): Steps<StepMoment | undefined> {
+  *#step(aim: Aim): Script<StepMoment | undefined> {
     const random = this.#random;
     if (aim === 'recovery') {
       if (random.below(4) === 0) this.#release('write');
       else this.#ensureReader();
-      return yield { oneIn: random.pick([4, 8, 16]), endsWith: (_, isOk) => isOk };
+      return yield* this.#await({ oneIn: random.pick([4, 8, 16]), endsWith: (_, isOk) => isOk });
     }
     // To wait for an answer is to wait for the end of an election, and so to miss the time with two leaders.
     if (random.below(4) > 0) yield* this.#untilAnswered();
@@ -277,107 +288,107 @@ export class Director {
     const first = this.#release(aim === 'read' ? 'read' : 'write');
     const endsWith = (generator: PacedGenerator) => generator === first || first === undefined;
     if (aim === 'acknowledgment') {
-      yield { endsWith };
+      yield* this.#await({ endsWith });
       if (random.below(4) > 0) yield* this.#readEverywhere();
       return undefined;
     }
     if (aim === 'overlap') {
-      const moment = yield { oneIn: random.pick([1, 2, 4]), endsWith };
+      const moment = yield* this.#await({ oneIn: random.pick([1, 2, 4]), endsWith });
       this.#release(random.pick(['read', 'read', 'write']));
       if (moment === undefined) return undefined;
     }
-    return yield { oneIn: random.pick(aim === 'overlap' ? [2, 4, 8] : [1, 2, 4, 8]), endsWith };
+    return yield* this.#await({ oneIn: random.pick(aim === 'overlap' ? [2, 4, 8] : [1, 2, 4, 8]), endsWith });
   }
 
-  *#change(): Steps<StepMoment | undefined> {
+  *#change(): Script<StepMoment | undefined> {
     const random = this.#random;
-    const until = this.#changes!.begin(random);
+    const until = this.#beginChange();
     if (until === undefined) return undefined;
-    return yield random.below(2) === 0 ? { until } : { until, oneIn: random.pick([1, 2, 4]) };
+    return yield* this.#await({ until, oneIn: random.below(2) === 0 ? undefined : random.pick([1, 2, 4]) });
+  }
+
+  /** Returns a function that tells whether the cluster has confirmed the change, or undefined if no change is possible. */
+  #beginChange(): (() => boolean) | undefined {
+    const started = this.#changesMembers ? beginChange(this.#run, this.#random) : undefined;
+    if (started !== undefined) this.#changes.push(started);
+    return started?.tookEffect;
   }
 
   /** Reads until the system answers. */
-  *#untilAnswered(): Steps {
+  *#untilAnswered(): Script {
     const { world } = this.#run;
     yield* this.#maybeKeepSilent();
     this.#ensureReader();
-    yield {
+    const answer: Awaited = {
       endsWith: (_, isOk) => {
-        const wait = this.#wait;
         // A system that refuses at once would otherwise be asked thousands of times.
         if (!isOk)
-          world.at(
-            world.nowUs + Math.ceil(this.#shortUs / 4),
-            () => wait === this.#wait && this.#ensureReader(),
-          );
+          after(world, Math.ceil(this.#shortUs / 4), () => answer === this.#awaited && this.#ensureReader());
         return isOk;
       },
     };
+    yield* this.#await(answer);
   }
 
   /** Every client reads, each from the server that it trusts. */
-  *#readEverywhere(): Steps {
+  *#readEverywhere(): Script {
     yield* this.#maybeKeepSilent();
-    for (const generator of this.#run.pacing.waiting) generator.release('read');
-    yield { endsWith: () => true };
+    this.#clients.askEveryone('read');
+    yield* this.#await({ endsWith: () => true });
   }
 
-  *#finish(): Steps {
-    const { world, phases, pacing, scenario } = this.#run;
+  *#finish(): Script {
+    const { world, scenario } = this.#run;
     yield* this.#untilAnswered();
     if (this.#random.below(2) === 0) this.#lateMessages.releaseAll();
     if (this.#endsInSilence) yield* this.#readEverywhere();
     this.#faults.endAll();
     this.#lateMessages.releaseAll();
-    phases.safetyEndUsMin = 0;
-    phases.endSafetyAt(world.nowUs + 3);
+    finishSafety(this.#run, 3);
     if (!this.#endsInSilence) return;
-    pacing.preferred = 'read';
     // What looks like a read may need a write in order to succeed, so a system that refuses them, or is slow, gets both.
-    const allowWrites = () => {
-      pacing.preferred = undefined;
-    };
+    const allowWrites = preferReads(this.#run);
     let failures = 0;
-    pacing.onEnd = (_, isOk) => !isOk && ++failures === failedReadsMax && allowWrites();
-    world.at(world.nowUs + Math.floor(scenario.recoveryUs / 8), allowWrites);
+    this.#clients.onEnd = (_, isOk) => !isOk && ++failures === failedReadsMax && allowWrites();
+    after(world, Math.floor(scenario.recoveryUs / 8), allowWrites);
   }
 
-  /** @param actor default: the server that has last answered a client */
-  #inject(actor = this.#moments.answerer, blows: 'usual' | 'any' = 'usual'): void {
-    const { world, pacing } = this.#run;
+  /** By default, the actor is the server that has last answered a client. */
+  #inject(
+    { actor = this.#moments.answerer, messages }: Partial<StepMoment>,
+    blows: 'usual' | 'any' = 'usual',
+  ): void {
+    const { world, nemesis, faults } = this.#run;
     const random = this.#random;
-    if (
-      actor !== undefined &&
-      world.clientMachines.includes(actor) &&
-      this.#nemesis.permissions.mayTarget(actor)
-    ) {
+    if (actor !== undefined && world.clientMachines.includes(actor) && nemesis.permissions.mayTarget(actor)) {
       this.#faults.injectAtClient(actor, random);
       return;
     }
     const server =
       [actor, this.#moments.answerer].find((machine) => machine && world.serverMachines.includes(machine)) ??
       random.pick(world.serverMachines);
-    const victim = this.#faults.injectAtServer(server, this.#moments.informantOf(server), blows, random);
-    for (const { client, access } of pacing.busy)
+    const victim = this.#faults.injectAtServer(
+      server,
+      this.#moments.informantOf(server),
+      messages?.[0],
+      blows,
+      random,
+    );
+    for (const { client, access } of this.#clients.busy)
       if (access === 'write' && random.below(4) < this.#abandonQuarters)
         this.#faults.abandon(client, victim, random);
-    this.#changes?.abandon();
+    for (const change of this.#changes.splice(0)) faults.endNow(change);
     if (random.below(3) === 0) this.#lateMessages.releaseAll();
   }
 
   /** Lets a random client go on, if any is waiting. */
   #release(wanted: ReadOrWrite): PacedGenerator | undefined {
-    const all = this.#run.pacing.waiting;
-    const others = all.filter(({ client }) => client !== this.#bystander);
-    const waiting = others.length > 0 ? others : all;
-    const generator = waiting.length > 0 ? this.#random.pick(waiting) : undefined;
-    generator?.release(wanted);
-    return generator;
+    return this.#clients.askAnyone(wanted, this.#bystander);
   }
 
   /** Sees to it that some client is reading. */
   #ensureReader(): void {
-    if (this.#run.pacing.busy.every(({ access }) => access !== 'read')) this.#release('read');
+    if (this.#clients.busy.every(({ access }) => access !== 'read')) this.#release('read');
   }
 
   /** The shortest timeout, apart from that of heartbeats. */
@@ -390,61 +401,48 @@ export class Director {
     return this.#timeouts.all.at(-1) ?? timeoutUsDefault;
   }
 
-  #stop(): void {
-    this.#steps = this.#wait = undefined;
-    this.#moments.stop();
+  #play(script: Script): void {
+    this.#dropScript?.();
+    this.#dropScript = playDuringFaults(this.#run, script);
   }
 
-  #play(steps: Steps): void {
-    this.#stop();
-    this.#steps = steps;
-    this.#advance(steps, undefined);
+  /** Returns the moment that has ended the wait, if any. */
+  *#await(awaited: Awaited): Script<StepMoment | undefined> {
+    const { world, nemesis } = this.#run;
+    const { oneIn, until } = awaited;
+    const isActor = (machine: Machine) =>
+      world.serverMachines.includes(machine) ||
+      (this.#targetsClients && nemesis.permissions.mayTarget(machine));
+    this.#hasHeldBack = false;
+    const listen = (end: (moment?: StepMoment) => void) => {
+      [this.#awaited, this.#endWait] = [awaited, end];
+      const endAt = (moment: StepMoment) => {
+        const late = this.#random.below(4) < this.#lateQuarters ? moment.messages : [];
+        for (const message of late) this.#lateMessages.hit(message);
+        this.#hasHeldBack = late.length > 0;
+        end(moment);
+      };
+      const stopChoosing =
+        oneIn === undefined ? undefined : this.#moments.choose(oneIn, this.#random, isActor, endAt);
+      const stopTimeout = play(world, this.#timeout(end));
+      return () => {
+        this.#awaited = undefined;
+        stopChoosing?.();
+        stopTimeout();
+      };
+    };
+    return yield* next(listen, { ...(until && { until }) });
   }
 
-  #advance(steps: Steps, moment: StepMoment | undefined): void {
+  /** The longest timeout may only show during the wait, so this looks again after pauses that grow. */
+  *#timeout(end: () => void): Script {
     const { world } = this.#run;
-    if (steps !== this.#steps || world.nowUs >= this.#nemesis.untilUs - 1) return;
-    const { done, value: wait } = steps.next(moment);
-    if (done) {
-      this.#stop();
-      return;
+    const [fromUs, fromEvent] = [world.nowUs, world.loop.event];
+    for (let pauseUs = this.#shortUs; pauseUs > 0 && world.loop.event - fromEvent <= waitEventsMax;) {
+      yield sleep(pauseUs);
+      const waitedUs = world.nowUs - fromUs;
+      pauseUs = Math.min(timeoutFactor * this.#longestUs - waitedUs, waitedUs);
     }
-    this.#wait = wait;
-    if (wait.oneIn !== undefined) {
-      const isActor = (machine: Machine) =>
-        world.serverMachines.includes(machine) ||
-        (this.#targetsClients && this.#nemesis.permissions.mayTarget(machine));
-      this.#moments.choose(wait.oneIn, this.#random, isActor, (chosen) => this.#endWait(chosen));
-    }
-    const start = { fromUs: world.nowUs, fromEvent: world.loop.event };
-    if (wait.forUs === undefined) this.#awaitTimeout(wait, start, this.#shortUs);
-    else world.at(world.nowUs + Math.ceil(wait.forUs), () => wait === this.#wait && this.#endWait());
-  }
-
-  #awaitTimeout(
-    wait: Wait,
-    start: { readonly fromUs: number; readonly fromEvent: number },
-    afterUs: number,
-  ): void {
-    const { world } = this.#run;
-    world.at(world.nowUs + afterUs, () => {
-      if (wait !== this.#wait) return;
-      const waitedUs = world.nowUs - start.fromUs;
-      const leftUs = timeoutFactor * this.#longestUs - waitedUs;
-      if (leftUs <= 0 || world.loop.event - start.fromEvent > waitEventsMax) this.#endWait();
-      else this.#awaitTimeout(wait, start, Math.min(leftUs, waitedUs));
-    });
-  }
-
-  /** The next step begins a microsecond later, because a script could not repeat a fault in the middle of an instant. */
-  #endWait(moment?: StepMoment): void {
-    const { world } = this.#run;
-    const steps = this.#steps!;
-    this.#wait = undefined;
-    this.#moments.stop();
-    const late = moment !== undefined && this.#random.below(4) < this.#lateQuarters ? moment.packets : [];
-    for (const packet of late) this.#lateMessages.hit(packet);
-    this.#hasHeldBack = late.length > 0;
-    world.at(world.nowUs + 1, () => this.#advance(steps, moment));
+    end();
   }
 }

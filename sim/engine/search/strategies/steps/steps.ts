@@ -3,25 +3,29 @@
 import { weightedTimeouts } from '../../../run/settings/calibration.ts';
 import { createSetting } from '../../../run/settings/chosen.ts';
 import { stopAfter } from '../../../run/settings/slow.ts';
-import type { RunContext, SearchSubject, Strategy } from '../../../run/strategy.ts';
+import type { RunContext, Strategy } from '../../../run/strategy.ts';
 import { writesOption } from '../../../scenario/catalogue/key-writes.ts';
 import { systemKindOf } from '../../../scenario/kind.ts';
 import { formatDuration, rounded } from '../../../scenario/notation/units.ts';
 import { writeDistribution } from '../../../scenario/notation/write-values.ts';
 import { fixedPaceOf, isOpen, sparesDefault } from '../../../scenario/open.ts';
 import type { Machine } from '../../../world/machines/machine.ts';
-import { watchTimeouts } from '../aim.ts';
-import { includingClients, overstaying } from '../client-faults.ts';
-import { planStop, stoppingKinds } from '../stops.ts';
+import { Moments } from '../../nemesis/moments.ts';
+import {
+  after,
+  freeClientsAtLast,
+  hasTimeLeft,
+  holdSafety,
+  takeOver,
+  withNemesis,
+} from '../../nemesis/script.ts';
+import { includingClients, mayGoOn, overstaying } from '../../nemesis/settings.ts';
+import { watchTimeouts } from '../../nemesis/steps.ts';
+import { planStop, stoppingKinds } from '../../nemesis/stops.ts';
 import { Director, type RunKnowledge } from './director.ts';
-import { Moments } from './moments.ts';
 
 /** The safety phase ends after so many timeouts or events, even if steps are left. */
 const [timeoutsMax, eventsMax] = [400, 4000];
-
-/** Whether the clients can keep working for as long as a seed wants. */
-export const mayGoOn = (subject: SearchSubject): boolean =>
-  subject.workload?.options.stopAfter === undefined || isOpen(subject, 'workload.stopAfter');
 
 export const steps: Strategy = {
   name: 'steps',
@@ -87,15 +91,12 @@ export const steps: Strategy = {
     'nemesis.every',
     'workload.readers',
   ],
-  install(run) {
-    const { nemesis, phases, pacing } = run;
-    if (nemesis === undefined) return;
-    if (!mayDirect(run)) return nemesis.start();
-    nemesis.isStarted = true;
-    phases.atLastMoment(() => pacing.free());
+  install: withNemesis((run) => {
+    if (!mayDirect(run)) return run.nemesis.start();
+    takeOver(run);
     const knowledge = watch(run);
-    nemesis.warmUp.afterwards(() => new Director(run, nemesis, knowledge, 'steps').start());
-  },
+    run.nemesis.warmUp.afterwards(() => new Director(run, knowledge, 'steps').start());
+  }),
 };
 
 export const members: Strategy = {
@@ -124,31 +125,31 @@ const mayDirect = ({ given, scenario }: RunContext): boolean =>
   steps.appliesTo(given) && scenario.shortRunEvents !== undefined;
 
 /** Injects a fault where each branch of a seed begins, at the machine that has just had a near miss. */
-export function injectAtBranches(run: RunContext): void {
-  const { world, seed, nearMisses, phases, pacing } = run;
-  let { nemesis } = run;
-  if (nemesis === undefined) return;
+export const injectAtBranches = withNemesis((first) => {
+  const { world, seed, nearMisses } = first;
+  let run = first;
   let actor: Machine | undefined;
   nearMisses.subscribe(({ machine }) => {
     actor = machine;
   });
-  phases.atLastMoment(() => pacing.free());
+  freeClientsAtLast(run);
   const branch = (label: string, knowledge: RunKnowledge) => {
-    if (actor === undefined || !nemesis!.warmUp.isOver || world.nowUs >= nemesis!.untilUs - 1) return;
+    const { nemesis } = run;
+    if (actor === undefined || !nemesis.warmUp.isOver || !hasTimeLeft(run)) return;
     const random = world.choices.stream(label);
     if (!mayDirect(run)) {
-      const kinds = stoppingKinds.filter((kind) => nemesis!.permissions.allows(kind));
-      const planned = kinds.length > 0 ? planStop(actor, random.pick(kinds), nemesis!, world) : undefined;
-      if (planned !== undefined) nemesis!.begin(planned);
+      const kinds = stoppingKinds.filter((kind) => nemesis.permissions.allows(kind));
+      const planned = kinds.length > 0 ? planStop(run, actor, random.pick(kinds)) : undefined;
+      if (planned !== undefined) nemesis.begin(planned);
       return;
     }
-    nemesis = nemesis!.handOver();
+    run = { ...run, nemesis: nemesis.handOver() };
     // From now on, the steps decide when the safety phase ends.
-    phases.safetyEndUsMin = phases.safetyEndUs;
-    new Director(run, nemesis, knowledge, `${label} steps`).pressOn(actor, random.pick([0, 0, 1, 2, 4]));
+    holdSafety(run);
+    new Director(run, knowledge, `${label} steps`).pressOn(actor, random.pick([0, 0, 1, 2, 4]));
   };
   for (const [place, { atUs }] of seed.redraws.entries()) {
     const knowledge = watch(run);
-    world.at(atUs, () => branch(`branch ${place + 1}`, knowledge));
+    after(world, atUs - world.nowUs, () => branch(`branch ${place + 1}`, knowledge));
   }
-}
+});

@@ -1,7 +1,9 @@
 /** The moments at which a server has answered a client, although no other server has heard of the request yet. */
+
 import type { Machine } from '../../../world/machines/machine.ts';
 import type { Packet } from '../../../world/network/packet.ts';
 import type { World } from '../../../world/world.ts';
+import { watchSteps } from '../../nemesis/steps.ts';
 
 /**
  * Calls `task` after each turn in which a server answers a client, if it has sent other servers something since the request, and all of that
@@ -16,13 +18,13 @@ export function onUnreplicatedAnswer(world: World, task: (server: Machine) => vo
   const [sent, delivered] = [new Map<number, number>(), new Map<number, number>()];
   /** The requests that the current turn has answered. */
   let answered: number[] = [];
-  world.observers.subscribe({
-    arrival(packet) {
+  watchSteps(world, {
+    received({ packet }) {
       const { from } = packet;
       if (!world.isServer(from)) requestEvents.set(from, world.loop.event);
       else delivered.set(from, Math.max(delivered.get(from) ?? -1, sendEvents.get(packet) ?? -1));
     },
-    departure(packet) {
+    sent({ packet }) {
       if (!world.isServer(packet.from)) return;
       if (world.isServer(packet.to)) {
         sendEvents.set(packet, world.loop.event);

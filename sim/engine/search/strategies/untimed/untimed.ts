@@ -2,10 +2,13 @@
  * The faults that a scenario lists without a time. Each seed aims them anew, whichever strategy it names: that may be busy with a nemesis,
  * or have none to work with.
  */
+
 import type { RunContext, Strategy } from '../../../run/strategy.ts';
 import type { UntimedFault } from '../../../world/faults/script.ts';
-import { workloadOption } from '../client-faults.ts';
-import { Aimer } from './aimer.ts';
+import { preferReads } from '../../nemesis/clients.ts';
+import { shortenSafety } from '../../nemesis/script.ts';
+import { workloadOption } from '../../nemesis/settings.ts';
+import { aim } from './aimer.ts';
 
 /** The strategy, with the untimed faults of the scenario in addition to its own. */
 export const aimingUntimedFaults = (strategy: Strategy): Strategy => ({
@@ -25,7 +28,7 @@ export const aimingUntimedFaults = (strategy: Strategy): Strategy => ({
         if (endsUs.length === scenario.faults.length && scenario.nemesis === undefined)
           keepEvidence(run, Math.max(...endsUs));
       };
-      new Aimer(run, untimed, onStart).start();
+      aim(run, untimed, onStart);
     }
   },
 });
@@ -43,7 +46,8 @@ function lengthUsOf({ label, forUs, fault }: UntimedFault, { world, phases }: Ru
  * To be called when the last fault has started. Later writes would hide one that was lost, so a short run ends with its faults, and in half
  * of all runs clients only read from now on.
  */
-function keepEvidence({ world, scenario, phases, pacing }: RunContext, faultsEndUs: number): void {
-  if (world.choices.chance([1, 2], 'reads after the faults')) pacing.preferred = 'read';
-  if (scenario.shortRunEvents !== undefined) phases.endSafetyAt(faultsEndUs + 2);
+function keepEvidence(run: RunContext, faultsEndUs: number): void {
+  const { world, scenario } = run;
+  if (world.choices.chance([1, 2], 'reads after the faults')) preferReads(run);
+  if (scenario.shortRunEvents !== undefined) shortenSafety(run, faultsEndUs - world.nowUs + 2);
 }

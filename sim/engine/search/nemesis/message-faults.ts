@@ -1,24 +1,24 @@
 /** Loses single messages, or holds them back until something has happened. The strategies choose which. */
 
-import type { RandomStream } from '../../kernel/choices.ts';
-import { drawable } from '../../kernel/choices.ts';
-import type { RunContext } from '../../run/strategy.ts';
+import { drawable, type RandomStream } from '../../kernel/choices.ts';
 import type { Nemesis } from '../../world/faults/nemesis.ts';
 import type { Machine } from '../../world/machines/machine.ts';
 import type { Timeouts } from '../../world/machines/timeouts.ts';
 import type { MessageKind, Packet } from '../../world/network/packet.ts';
 import { Segment } from '../../world/sockets/segments.ts';
-import type { FaultOf } from '../../world/spec.ts';
-import { listens, onAcknowledgedWrite, restartInstantly, watchTimeouts } from './aim.ts';
+import { build, type MessageFate } from './faults.ts';
+import { after, type NemesisRun, soon } from './script.ts';
+import { isReply, listens, type PeerMessage, watchSteps, watchTimeouts } from './steps.ts';
+import { restartInstantly } from './stops.ts';
 
-export type Fate = 'lost' | 'held' | 'copied' | 'sender restarts';
+export type Fate = MessageFate | 'sender restarts';
 
 /** The events that a message, or its copy, can be held back across. */
 export const spans = ['timeout', 'retry', 'restart', 'election', 'write'] as const;
 
 export type FaultSpan = (typeof spans)[number];
 
-/** What a nemesis may do to a message. */
+/** What is worth trying on a message, since the nemesis may do it. */
 export function allowedFates({ permissions }: Nemesis): Fate[] {
   const isLate = permissions.allows('packet', 'delay');
   const isAllowed: Record<Fate, boolean> = {
@@ -32,17 +32,16 @@ export function allowedFates({ permissions }: Nemesis): Fate[] {
 
 /** What happens to the messages of one run that are hit. One entry of each list is drawn for each of them. */
 interface Style {
-  /** The fates to choose from, all of which the nemesis must allow. If there are none, nothing happens. */
+  /** The fates to choose from. Those that the nemesis rules out are left out, and if none is left, nothing happens. */
   readonly fates: readonly Fate[];
   /** What held messages may wait for. If the list is empty, they are held until `releaseAll`. */
   readonly spans: readonly FaultSpan[];
-  /** Whether servers may be isolated to bring about what a message waits for. */
-  readonly isolates: boolean;
+  /** Whether servers may be isolated to bring about what a message waits for. Default: no. */
+  readonly isolates?: boolean;
 }
 
 /** A message that is being held. */
-interface Held {
-  readonly packet: Packet;
+interface Held extends PeerMessage {
   readonly label: string;
   readonly random: RandomStream;
   /** Lets the message arrive after this time, unless it has arrived by then. */
@@ -59,8 +58,7 @@ const eventsPerHit = 100;
 const heldTimeoutsMax = 8;
 
 export class MessageFaults {
-  readonly #run: RunContext;
-  readonly #nemesis: Nemesis;
+  readonly #run: NemesisRun;
   readonly #timeouts: Timeouts;
   readonly #style: Style;
   readonly #prefix: string;
@@ -73,19 +71,19 @@ export class MessageFaults {
   #count = 0;
 
   /** @param owner begins the labels of its faults, if a run may have another instance */
-  constructor(run: RunContext, nemesis: Nemesis, style: Style, owner?: string) {
+  constructor(run: NemesisRun, style: Style, owner?: string) {
     this.#prefix = owner === undefined ? '' : `${owner} `;
     this.#run = run;
-    this.#nemesis = nemesis;
-    this.#style = style;
+    const allowed = allowedFates(run.nemesis);
+    this.#style = { ...style, fates: style.fates.filter((fate) => allowed.includes(fate)) };
     this.#timeouts = watchTimeouts(run);
-    run.world.observers.subscribe({
-      arrival: (packet) => {
+    watchSteps(run.world, {
+      received: ({ packet }) => {
         if (this.#onArrival.length > 0) this.#onArrival = this.#onArrival.filter((hears) => !hears(packet));
       },
-    });
-    onAcknowledgedWrite(run.world, () => {
-      this.#onWrite = this.#onWrite.filter((hears) => !hears());
+      acknowledged: () => {
+        this.#onWrite = this.#onWrite.filter((hears) => !hears());
+      },
     });
   }
 
@@ -95,19 +93,19 @@ export class MessageFaults {
     const random = world.choices.stream('rare kinds');
     const sent = new Map<MessageKind, number>();
     const [atFirst, inTheEnd] = [random.pick([2, 4]), random.pick([4, 12, 40])];
-    world.observers.subscribe({
-      departure: (packet) => {
-        const count = sent.get(packet.kind) ?? 0;
-        sent.set(packet.kind, count + 1);
-        if (random.chance([1, Math.min(inTheEnd, atFirst + (count >> 2))])) this.hit(packet);
+    watchSteps(world, {
+      sent: (message) => {
+        const count = sent.get(message.packet.kind) ?? 0;
+        sent.set(message.packet.kind, count + 1);
+        if (random.chance([1, Math.min(inTheEnd, atFirst + (count >> 2))])) this.hit(message);
       },
     });
   }
 
-  /** To be called when a packet is sent. */
-  hit(packet: Packet): void {
-    const { world, faults } = this.#run;
-    const nemesis = this.#nemesis;
+  /** To be called when a message is sent. */
+  hit(message: PeerMessage): void {
+    const { world, faults, nemesis } = this.#run;
+    const { from, packet } = message;
     const { fates, spans } = this.#style;
     const isSpent = this.#count >= hitsAtFirst + world.loop.event / eventsPerHit;
     if (fates.length === 0 || isSpent || !nemesis.warmUp.isOver || world.nowUs >= nemesis.untilUs) return;
@@ -115,38 +113,33 @@ export class MessageFaults {
     const label = `${this.#prefix}message ${this.#count}`;
     const random = world.choices.stream(`${label} fate`);
     const fate = random.pick(fates);
-    const [sender, receiver] = [world.machines[packet.from]!, world.machines[packet.to]!];
     if (fate === 'sender restarts') {
-      restartInstantly(sender, label, nemesis, world);
+      restartInstantly(this.#run, from, label);
       return;
     }
     // A call takes the first reply, and ignores all others. TCP ignores every copy.
-    if (
-      ((isReply(packet) || packet.carrier instanceof Segment) && fate === 'copied') ||
-      ![sender, receiver].some((host) => nemesis.permissions.mayTarget(host))
-    )
-      return;
-    world.at(world.nowUs + 1, () => {
-      const fault = faultFor(fate, sender, receiver, packet.kind);
+    if (fate === 'copied' && (isReply(packet) || packet.carrier instanceof Segment)) return;
+    const fault = build.message(fate, message);
+    if (!nemesis.allows(fault)) return;
+    soon(world, () => {
       const started = world.nowUs < nemesis.untilUs ? nemesis.inject(fault, { label }) : undefined;
       if (started === undefined) return;
       const release = (afterUs = 0) =>
-        world.at(Math.min(nemesis.untilUs, world.nowUs + 1 + afterUs), () => faults.endNow(started));
+        after(world, Math.min(nemesis.untilUs - world.nowUs, 1 + afterUs), () => faults.endNow(started));
       // A reply that comes later would be ignored.
       const usefulUs = isReply(packet)
         ? packet.call!.timeoutAtUs - world.nowUs
         : heldTimeoutsMax * this.#longestUs;
       release(Math.max(0, Math.floor((usefulUs * 15) / 16)));
       if (fate === 'lost') return;
-      if (spans.length === 0) this.#unassigned.push({ packet, label, random, release });
-      else this.#holdAcross(random.pick(spans), { packet, label, random, release });
+      if (spans.length === 0) this.#unassigned.push({ ...message, label, random, release });
+      else this.#holdAcross(random.pick(spans), { ...message, label, random, release });
     });
   }
 
   /** The machines to which `releaseAll` would deliver a request. */
   get receivers(): Machine[] {
-    const requests = this.#unassigned.filter(({ packet }) => !isReply(packet));
-    return requests.map(({ packet }) => this.#run.world.machines[packet.to]!);
+    return this.#unassigned.filter(({ packet }) => !isReply(packet)).map(({ to }) => to);
   }
 
   releaseAll(): void {
@@ -154,12 +147,11 @@ export class MessageFaults {
   }
 
   get #longestUs(): number {
-    return this.#timeouts.all.at(-1) ?? drawable(this.#nemesis.typicalGapUs);
+    return this.#timeouts.all.at(-1) ?? drawable(this.#run.nemesis.typicalGapUs);
   }
 
   #holdAcross(span: FaultSpan, held: Held): void {
-    const { world } = this.#run;
-    const { packet, random, release } = held;
+    const { from, to, packet, random, release } = held;
     switch (span) {
       case 'timeout':
         // A reply arrives just before its call times out in any case.
@@ -172,37 +164,33 @@ export class MessageFaults {
         this.#awaitRestart(held);
         break;
       case 'election':
-        this.#isolate(
-          world.machines[isReply(packet) ? packet.to : random.pick([packet.to, packet.from])]!,
-          held,
-        );
-        this.#awaitSuccessors(held, ({ from }) => from !== packet.from);
+        this.#isolate(isReply(packet) ? to : random.pick([to, from]), held);
+        this.#awaitSuccessors(held, (other) => other.from !== packet.from);
         break;
       case 'write':
-        this.#awaitWrites(held, world.machines[packet.from]!);
+        this.#awaitWrites(held);
     }
   }
 
   /** Restarts the receiver between two messages: once it has reacted to another one. Or restarts the sender, which forgets this one. */
-  #awaitRestart({ packet, label, random, release }: Held): void {
+  #awaitRestart({ from, to, packet, label, random, release }: Held): void {
     const { world } = this.#run;
     const isSender = isReply(packet) || random.below(4) === 0;
-    const machine = world.machines[isSender ? packet.from : packet.to]!;
+    const machine = isSender ? from : to;
     const { boots } = machine;
     let left = 1 + random.below(2);
-    const unsubscribe = world.observers.subscribe({
-      departure: ({ from }) => {
-        if (from === machine.index && --left === 0)
-          restartInstantly(machine, `${label} restart`, this.#nemesis, world);
+    const unsubscribe = watchSteps(world, {
+      sent: (next) => {
+        if (next.from === machine && --left === 0) restartInstantly(this.#run, machine, `${label} restart`);
       },
       turn: ({ index, incarnation }) => {
         const isBack = index === machine.index && machine.boots > boots && incarnation !== undefined;
         if (!isBack || !(isSender || listens(machine, world, packet.kind))) return;
         unsubscribe();
-        release(isSender ? random.below(drawable(this.#nemesis.typicalGapUs)) : 0);
+        release(isSender ? random.below(drawable(this.#run.nemesis.typicalGapUs)) : 0);
       },
     });
-    world.at(world.nowUs + this.#longestUs, unsubscribe);
+    after(world, this.#longestUs, unsubscribe);
   }
 
   /** Releases a message after a few later ones of its kind have reached the same machine. */
@@ -222,47 +210,23 @@ export class MessageFaults {
   }
 
   /** Releases a message after a few writes. Its sender may then be cut off, so that it cannot repair what the message has done. */
-  #awaitWrites(held: Held, sender: Machine): void {
+  #awaitWrites(held: Held): void {
     let left = held.random.pick([1, 1, 2, 3]);
     this.#onWrite.push(() => {
       left -= 1;
       if (left > 0) return false;
       held.release();
-      if (held.random.below(4) === 0) this.#isolate(sender, held);
+      if (held.random.below(4) === 0) this.#isolate(held.from, held);
       return true;
     });
   }
 
   /** Cuts a server off from the others until they have replaced it. Clients still reach it. */
   #isolate(machine: Machine, { label, random }: Held): void {
-    const { world } = this.#run;
-    const nemesis = this.#nemesis;
-    const { permissions } = nemesis;
-    const isAllowed = permissions.allows('partition', 'isolate') && permissions.mayTarget(machine);
-    if (!this.#style.isolates || !isAllowed || !world.serverMachines.includes(machine)) return;
+    const { world, nemesis } = this.#run;
+    const fault = build.isolate(machine);
+    if (!this.#style.isolates || !world.serverMachines.includes(machine) || !nemesis.allows(fault)) return;
     const lastsUs = this.#longestUs * random.pick([1, 2, 3]);
-    const fault = { kind: 'partition', shape: 'isolate', targets: [machine.id] } as const;
-    const kind = { kind: 'partition', weight: 1 } as const;
-    world.at(world.nowUs + 1, () => nemesis.begin({ label: `${label} isolation`, kind, fault, lastsUs }));
+    soon(world, () => nemesis.begin({ label: `${label} isolation`, fault, lastsUs }));
   }
 }
-
-export const isReply = ({ role }: Packet): boolean => role !== 'send' && role !== 'call';
-
-/** The fault that hits the next message of a kind on a link. */
-export const faultFor = (
-  fate: Fate,
-  sender: Machine,
-  receiver: Machine,
-  { name }: MessageKind,
-): FaultOf<'packet'> => ({
-  kind: 'packet',
-  targets: [receiver.id],
-  from: sender.id,
-  message: name,
-  once: true,
-  loss: [Number(fate === 'lost'), 1],
-  duplicate: [Number(fate === 'copied'), 1],
-  delay: { dist: 'constant', valueUs: 0 },
-  ...(fate !== 'lost' && { held: true }),
-});

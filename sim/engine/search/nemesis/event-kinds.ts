@@ -5,12 +5,14 @@
  * fault that waits for a random kind of event is as likely to follow an election. In the same way a crash can wait for a
  * random kind of effect. So it is as likely to come right after a file was renamed as before one of many messages.
  */
-import type { RandomStream } from '../../../kernel/choices.ts';
-import type { TurnPoint } from '../../../world/faults/context.ts';
-import type { Machine } from '../../../world/machines/machine.ts';
-import { MessageKind, type Packet } from '../../../world/network/packet.ts';
-import type { World } from '../../../world/world.ts';
+
+import type { RandomStream } from '../../kernel/choices.ts';
+import type { TurnPoint } from '../../world/faults/context.ts';
+import type { Machine } from '../../world/machines/machine.ts';
+import { MessageKind } from '../../world/network/packet.ts';
+import type { World } from '../../world/world.ts';
 import { EarlyAnswers } from './early-answers.ts';
+import { type ComingEffect, watchSteps } from './steps.ts';
 
 type Action = (point: TurnPoint) => void;
 
@@ -45,41 +47,28 @@ export class EventKinds {
   /** By machine: messages that left before all changes to its disk were durable. */
   readonly #sentBeforeSync = new Map<Machine, Waiting>();
   #replacements: readonly { readonly among: readonly Machine[]; readonly action: Action }[] = [];
-  #onEffect: ((kind: unknown, point: TurnPoint) => void) | undefined;
-  /** By machine, since it booted: when it last had effects, and how many. */
-  readonly #lives = new Map<
-    Machine,
-    { readonly early: EarlyAnswers; readonly bootUs: number; effectUs: number; effects: number }
-  >();
+  /** By machine, since it booted. */
+  readonly #earlyAnswers = new Map<Machine, EarlyAnswers>();
   /** By machine: the exposed fields when it last had a turn. */
   readonly #states = new Map<Machine, Map<string, unknown>>();
 
   constructor(world: World) {
     this.#world = world;
-    const begin = (machine: Machine) =>
-      this.#lives.set(machine, {
-        early: new EarlyAnswers(machine),
-        bootUs: world.nowUs,
-        effectUs: 0,
-        effects: 0,
-      });
+    const begin = (machine: Machine) => this.#earlyAnswers.set(machine, new EarlyAnswers(machine));
     // The machines of a test have booted during its set-up.
     for (const machine of world.machines) if (machine.incarnation !== undefined) begin(machine);
-    world.observers.subscribe({
-      arrival: (packet) => {
-        const machine = world.machines[packet.to]!;
-        this.#lives.get(machine)?.early.arrived(packet, world.nowUs);
-        this.#happened(packet.kind, machine);
+    watchSteps(world, {
+      received: ({ to, packet }) => {
+        this.#earlyAnswers.get(to)?.arrived(packet, world.nowUs);
+        this.#happened(packet.kind, to);
       },
-      event: (name, index) => {
-        const machine = world.machines[index];
-        if (machine === undefined) return;
+      event: (name, machine) => {
         this.#happened(name, machine);
         if (name === 'boot') begin(machine);
       },
-      effect: (machine, kind, request) => this.#beforeEffect(machine, kind, request),
+      effect: (effect) => this.#beforeEffect(effect),
       turn: (machine) => {
-        this.#lives.get(machine)?.early.turned(world.nowUs);
+        this.#earlyAnswers.get(machine)?.turned(world.nowUs);
         this.#turned(machine);
       },
     });
@@ -93,11 +82,6 @@ export class EventKinds {
   /** Calls `action` whenever an event is the first of its kind. Nothing can wait for such an event, and it may not occur again. */
   atEachFirst(action: Action): void {
     this.#events.onFirst = action;
-  }
-
-  /** Calls `action` before each effect, with the kind of the message or the name of the file operation. */
-  beforeEachEffect(action: (kind: unknown, point: TurnPoint) => void): void {
-    this.#onEffect = action;
   }
 
   /** Calls `action` before the next effect of a random kind: a message, or an operation that changes files. */
@@ -125,32 +109,25 @@ export class EventKinds {
 
   /** Calls `action` after an answer of one of these machines that may promise too much; see `early-answers.ts`. */
   afterEarlyAnswer(among: readonly Machine[], action: (machine: Machine) => void): void {
-    for (const machine of among) this.#lives.get(machine)?.early.add(() => action(machine));
+    for (const machine of among) this.#earlyAnswers.get(machine)?.add(() => action(machine));
   }
 
   #happened(kind: unknown, machine: Machine): void {
     this.#events.happened(kind, { machine, effects: 0 });
   }
 
-  #beforeEffect(machine: Machine, kind: unknown, request: Packet | undefined): void {
+  #beforeEffect(point: ComingEffect): void {
+    const { machine, kind, request } = point;
     const { nowUs } = this.#world;
-    const life = this.#lives.get(machine)!;
-    const point = {
-      machine,
-      effects: life.effectUs === nowUs ? life.effects : 0,
-      isBooting: life.bootUs === nowUs,
-    };
-    life.effectUs = nowUs;
-    life.effects = point.effects + 1;
+    const early = this.#earlyAnswers.get(machine)!;
     this.#effects.happened(kind, point);
-    if (request !== undefined) life.early.answers(request, nowUs);
-    else if (!(kind instanceof MessageKind)) life.early.changesFile(nowUs);
+    if (request !== undefined) early.answers(request, nowUs);
+    else if (!(kind instanceof MessageKind)) early.changesFile(nowUs);
     if (kind instanceof MessageKind && machine.files.hasUnsynced) {
       const waiting = this.#sentBeforeSync.get(machine) ?? new Waiting();
       this.#sentBeforeSync.set(machine, waiting);
       waiting.happened(kind, point);
     }
-    if (machine.up) this.#onEffect?.(kind, point);
     if (kind === 'rename') this.#replaces(point);
   }
 

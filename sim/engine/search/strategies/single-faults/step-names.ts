@@ -4,8 +4,8 @@ import type { CensusActivity, DistinctStep } from '../../../run/settings/census.
 import { operatorId } from '../../../scenario/hosts.ts';
 import type { TurnPoint } from '../../../world/faults/context.ts';
 import type { Machine } from '../../../world/machines/machine.ts';
-import type { Attacker } from '../attacks/attacker.ts';
-import { isStreamed, type PeerMessage } from '../attacks/peers.ts';
+import type { Attacker } from '../../nemesis/attacker.ts';
+import { isStreamed, type PeerMessage, watchSteps } from '../../nemesis/steps.ts';
 
 // Each name of a role has a space in it, so that it cannot be the name of a machine.
 /** The roles of clients: the one whose operation is watched, any other, and those that hold a lock and wait for it. */
@@ -35,7 +35,7 @@ export interface Occurrence {
   readonly message?: PeerMessage;
 }
 
-export interface StepListener {
+export interface NamedStepListener {
   step(occurrence: Occurrence): void;
   /** Is called before each effect of a program, after all the steps that precede it. It may kill the program. */
   beforeEffect?(point: TurnPoint): void;
@@ -84,11 +84,11 @@ export function idleServers(attacker: Attacker): Map<string, Machine> {
 }
 
 /** Tells the listener about each step from now on. Returns a function that stops that. */
-export function watchSteps(
+export function watchNamedSteps(
   attacker: Attacker,
   activity: CensusActivity,
   caller: WatchedCaller,
-  listener: StepListener,
+  listener: NamedStepListener,
 ): () => void {
   const { world } = attacker.run;
   const roleOfServer = serverRoles(attacker);
@@ -100,10 +100,6 @@ export function watchSteps(
   };
   const lastSentUs = new Map<Machine, number>();
   const counts = new Map<string, number>();
-  /** For each machine, the instant of its latest effect, and how many it has had at that instant. */
-  const latest = new Map<Machine, { readonly atUs: number; readonly effects: number }>();
-  const effectsOf = (machine: Machine) =>
-    latest.get(machine)?.atUs === world.nowUs ? latest.get(machine)!.effects : 0;
 
   function note(type: DistinctStep['type'], deed: string, machine: Machine, message?: PeerMessage): void {
     const [actor, receiver] = [roleOf(machine), message && roleOf(message.to)];
@@ -134,21 +130,15 @@ export function watchSteps(
     if (activity === 'many writes' && machine.files.mayTear)
       note('crossing', 'writes across sectors', machine);
   };
-  return world.observers.subscribe({
-    departure(packet) {
-      const [from, to] = [world.machines[packet.from]!, world.machines[packet.to]!];
+  return watchSteps(world, {
+    sent(message) {
+      const { from, to, packet } = message;
       if (from !== to)
-        note(isStreamed(packet) ? 'segment' : 'datagram', `sends ${packet.kind.name}`, from, {
-          from,
-          to,
-          packet,
-        });
+        note(isStreamed(packet) ? 'segment' : 'datagram', `sends ${packet.kind.name}`, from, message);
     },
-    effect(machine, kind, request) {
-      const effects = effectsOf(machine);
+    effect({ machine, effects, kind, request }) {
       noteCrossing(machine);
       listener.beforeEffect?.({ machine, effects });
-      latest.set(machine, { atUs: world.nowUs, effects: effects + 1 });
       const isOfFiles = typeof kind === 'string' && request === undefined;
       if (isOfFiles && machine.up) note(/sync/i.test(kind) ? 'sync' : 'change', `calls ${kind}`, machine);
     },

@@ -1,32 +1,18 @@
-/** What attacks are written with. Every wait is for an effect, and has a deadline that follows from the study of the system. */
-import type { RandomStream } from '../../../kernel/choices.ts';
-import type { ReadOrWrite } from '../../../run/drivers/pacing.ts';
-import type { Calibration } from '../../../run/settings/calibration.ts';
-import type { RunContext } from '../../../run/strategy.ts';
-import { replicasAmong } from '../../../scenario/hosts.ts';
-import type { ClusterStudy } from '../../../scenario/study.ts';
-import type { Nemesis } from '../../../world/faults/nemesis.ts';
-import type { Machine } from '../../../world/machines/machine.ts';
-import type { FaultKind, Storage } from '../../../world/spec.ts';
-import { crashes } from '../crashes.ts';
-import { type DirectedCall, DirectedClients } from './clients.ts';
-import { AttackFaults, type AttemptedFault, isInForce } from './faults.ts';
-import { isStreamed, type PeerMessage, watchPeers } from './peers.ts';
-import type { Coroutine } from './waits.ts';
+/** What attacks, experiments and rounds of single faults are written with. Every wait is for an effect, and has a deadline that follows from the study of the system. */
 
-/** A short story of faults and operations, which is known to break many systems of some family. */
-export interface Attack {
-  /** As a report lists it. */
-  readonly name: string;
-  /** The kinds of faults without which it is pointless. */
-  readonly needs: readonly FaultKind[];
-  suits(attacker: Attacker): boolean;
-  /**
-   * Plays one round, which begins right after a write has succeeded without faults. The faults that it leaves are ended for it.
-   * @returns whether it took effect, so that the system has been through what its name says
-   */
-  play(attacker: Attacker): Coroutine<boolean>;
-}
+import type { RandomStream } from '../../kernel/choices.ts';
+import type { ReadOrWrite } from '../../run/drivers/pacing.ts';
+import type { Calibration } from '../../run/settings/calibration.ts';
+import { replicasAmong } from '../../scenario/hosts.ts';
+import type { ClusterStudy } from '../../scenario/study.ts';
+import type { Machine } from '../../world/machines/machine.ts';
+import type { Storage } from '../../world/spec.ts';
+import { type DirectedCall, DirectedClients } from './clients.ts';
+import { build } from './faults.ts';
+import { type AttemptedFault, isInForce, OpenFaults } from './open-faults.ts';
+import type { NemesisRun, Script } from './script.ts';
+import { mayCrashSeveral } from './settings.ts';
+import { isStreamed, type PeerMessage, watchPeers } from './steps.ts';
 
 /** The time scale of the attacks on a system: a failover, or a guess if there is none. A few operations always fit into it. */
 export const unitUsOf = ({ study, operationUs, writeUs = 0 }: Calibration): number =>
@@ -40,10 +26,10 @@ const waitEventsMax = 6000;
 const startUsMax = 80_000_000;
 
 export class Attacker {
-  readonly run: RunContext;
+  readonly run: NemesisRun;
   readonly random: RandomStream;
   readonly clients: DirectedClients;
-  readonly faults: AttackFaults;
+  readonly faults: OpenFaults;
   readonly calibration: Calibration;
   readonly study: ClusterStudy;
   /** See `unitUsOf`. */
@@ -53,12 +39,12 @@ export class Attacker {
   /** Whether servers have sent each other something that the network may deliver twice. */
   hasDatagrams = false;
 
-  constructor(run: RunContext, nemesis: Nemesis, calibration: Calibration) {
+  constructor(run: NemesisRun, calibration: Calibration) {
     const { world } = run;
     this.run = run;
     this.random = world.choices.stream('attacks');
     this.clients = new DirectedClients(run, this.random);
-    this.faults = new AttackFaults(run, nemesis);
+    this.faults = new OpenFaults(run);
     this.calibration = calibration;
     this.study = calibration.study ?? {};
     this.unitUs = unitUsOf(calibration);
@@ -87,7 +73,7 @@ export class Attacker {
 
   /** Whether the scenario allows more than a minority to lose their memory at the same time. */
   get mayCrashAll(): boolean {
-    return crashes.appliesTo(this.run.given);
+    return mayCrashSeveral(this.run.given);
   }
 
   /** The other replicas, in random order. */
@@ -103,11 +89,11 @@ export class Attacker {
   }
 
   /** Waits until the system works, and has each client use it once. Returns false if it does not start, or its clients cannot be directed. */
-  *awaitStart(): Coroutine<boolean> {
+  *awaitStart(): Script<boolean> {
     const { clients, replicas, run } = this;
     const { startUs = 0 } = this.study;
     const isTimeUp = this.deadline(startUsMax + startUs, 8 * waitEventsMax);
-    const hasBegun = () => !run.faults.areHeld && clients.free + run.pacing.busy.length > 0;
+    const hasBegun = () => !run.faults.areHeld && clients.free + clients.busy.length > 0;
     yield { us: startUsMax, until: () => hasBegun() || isTimeUp() };
     yield { us: timeoutFactor * this.unitUs + startUs, until: () => clients.free > 0 };
     if (clients.free === 0) return false;
@@ -121,7 +107,7 @@ export class Attacker {
   }
 
   /** Returns as soon as one of the servers has served a client, or false if none does. */
-  serve(access: ReadOrWrite, servers = this.replicas): Coroutine<boolean> {
+  serve(access: ReadOrWrite, servers = this.replicas): Script<boolean> {
     return this.clients.askUntilServed(
       access,
       servers,
@@ -131,13 +117,13 @@ export class Attacker {
   }
 
   /** Writes so many times, one after the other. Returns false as soon as that fails. */
-  *write(times: number, servers = this.replicas): Coroutine<boolean> {
+  *write(times: number, servers = this.replicas): Script<boolean> {
     for (let left = times; left > 0; left -= 1) if (!(yield* this.serve('write', servers))) return false;
     return true;
   }
 
   /** Waits until the system has got over the last faults, which may take as long as a start. Returns false if it does not. */
-  *awaitRecovery(): Coroutine<boolean> {
+  *awaitRecovery(): Script<boolean> {
     const { clients, replicas, unitUs } = this;
     yield { us: 2 * unitUs, until: () => clients.areIdle };
     const isTimeUp = this.deadline(startUsMax, waitEventsMax / 2);
@@ -146,7 +132,7 @@ export class Attacker {
   }
 
   /** Waits until the operator has carried out all orders, or `until` holds. Returns false if it is still at work. */
-  *awaitOperator(until = () => false): Coroutine<boolean> {
+  *awaitOperator(until = () => false): Script<boolean> {
     const operator = this.run.world.operator!;
     const isTimeUp = this.deadline(startUsMax, 2 * waitEventsMax);
     if (!operator.isIdle) yield { us: startUsMax, until: () => operator.isIdle || until() || isTimeUp() };
@@ -154,16 +140,12 @@ export class Attacker {
   }
 
   /** Returns how many replicas have answered. */
-  readEverywhere(): Coroutine<number> {
+  readEverywhere(): Script<number> {
     return this.clients.askEach('read', this.replicas, this.unitUs / 4);
   }
 
   /** Waits until the others serve a client while a fault hinders the leader. Returns whether they had to replace it for that. */
-  *awaitFailover(
-    leader: Machine,
-    injected: AttemptedFault,
-    access: ReadOrWrite = 'write',
-  ): Coroutine<boolean> {
+  *awaitFailover(leader: Machine, injected: AttemptedFault, access: ReadOrWrite = 'write'): Script<boolean> {
     const { world, attacks } = this.run;
     if (injected === undefined || !(yield* this.serve(access, this.besides(leader)))) return false;
     // If they are much quicker than a failover, the guess at the leader was wrong, or they do not need one for this.
@@ -173,20 +155,20 @@ export class Attacker {
   }
 
   /** Waits for a failover with reads, which repair nothing. If followers answer those by themselves, it takes a write. */
-  *awaitFirstAnswer(leader: Machine, injected: AttemptedFault): Coroutine<boolean> {
+  *awaitFirstAnswer(leader: Machine, injected: AttemptedFault): Script<boolean> {
     return (
       (yield* this.awaitFailover(leader, injected, 'read')) || (yield* this.awaitFailover(leader, injected))
     );
   }
 
   /** Makes the followers answer for their copies, before the leader can repair them. Returns whether they have. */
-  depose(leader = this.leader()): Coroutine<boolean> {
+  depose(leader = this.leader()): Script<boolean> {
     return this.awaitFirstAnswer(leader, this.faults.disconnect(leader) ?? this.faults.silence(leader));
   }
 
   /** Kills a server, and boots it at once. Returns false if the scenario does not allow that. */
-  *restart(server: Machine, storage: Storage): Coroutine<boolean> {
-    const injected = this.faults.kill(server, storage);
+  *restart(server: Machine, storage: Storage): Script<boolean> {
+    const injected = this.faults.start(build.crash([server], storage));
     yield { us: 1 };
     this.faults.end(injected);
     yield { us: 1 };
@@ -201,7 +183,7 @@ export class Attacker {
     count: number,
     call?: DirectedCall,
     counts: (message: PeerMessage, earlier: readonly PeerMessage[]) => boolean = () => true,
-  ): Coroutine<PeerMessage | undefined> {
+  ): Script<PeerMessage | undefined> {
     const messages: PeerMessage[] = [];
     const stop = watchPeers(this.run.world, (message) => counts(message, messages) && messages.push(message));
     yield { us: this.unitUs, until: () => call?.isOver || messages.length >= count };
@@ -210,7 +192,7 @@ export class Attacker {
   }
 
   /** Ends all faults, and gives the servers some time to find each other again. */
-  *heal(units: number): Coroutine {
+  *heal(units: number): Script {
     const { world } = this.run;
     this.faults.endAll();
     const retransmitsAtUs = world.network.retransmitsAtUs(this.replicas.map(({ index }) => index)) ?? 0;

@@ -2,15 +2,16 @@
  * The moments at which an operation or a recovery can be interrupted: the turns in which a machine sends something or changes a file. Two
  * moments are of the same kind if the same kind of message has led to the same effects.
  */
-import { combineHashes, hashText, type RandomStream } from '../../../kernel/choices.ts';
-import type { Machine } from '../../../world/machines/machine.ts';
-import type { Packet } from '../../../world/network/packet.ts';
-import type { World } from '../../../world/world.ts';
+
+import { combineHashes, hashText, type RandomStream } from '../../kernel/choices.ts';
+import type { Machine } from '../../world/machines/machine.ts';
+import type { World } from '../../world/world.ts';
+import { type PeerMessage, watchSteps } from './steps.ts';
 
 export interface StepMoment {
   readonly actor: Machine;
   /** What it has just sent. */
-  readonly packets: readonly Packet[];
+  readonly messages: readonly PeerMessage[];
 }
 
 /** A kind that one machine has so often during one wait is routine, such as a heartbeat. It is then so many times less likely to be chosen. */
@@ -28,25 +29,25 @@ export class Moments {
   /** By machine: the server whose message has last made it act. */
   readonly #informants: (Machine | undefined)[] = [];
   readonly #routine = new Set<number>();
-  #arrival: { readonly event: number; readonly packet: Packet } | undefined;
-  #sent: Packet[] = [];
+  #arrival: { readonly event: number; readonly message: PeerMessage } | undefined;
+  #sent: PeerMessage[] = [];
   #listener: ((kind: number, moment: StepMoment) => void) | undefined;
 
   constructor(world: World) {
     this.#world = world;
     this.#causes = new Int32Array(world.machines.length);
     this.#effects = new Int32Array(world.machines.length);
-    world.observers.subscribe({
-      arrival: (packet) => {
-        this.#arrival = { event: world.loop.event, packet };
-        if (!world.isServer(packet.to) && world.isServer(packet.from))
-          this.answerer = world.machines[packet.from];
+    watchSteps(world, {
+      received: (message) => {
+        this.#arrival = { event: world.loop.event, message };
+        if (!world.isServer(message.to.index) && world.isServer(message.from.index))
+          this.answerer = message.from;
       },
-      departure: (packet) => {
-        this.#sent.push(packet);
-        this.#note(packet.from, packet.kind.hash);
+      sent: (message) => {
+        this.#sent.push(message);
+        this.#note(message.from.index, message.packet.kind.hash);
       },
-      effect: ({ index }, kind) => {
+      effect: ({ machine: { index }, kind }) => {
         if (typeof kind === 'string') this.#note(index, hashText(kind));
       },
       turn: (machine) => this.#turned(machine),
@@ -58,7 +59,7 @@ export class Moments {
   }
 
   /**
-   * Calls `task` at a random moment, unless `stop` is called before. Frequent kinds are no likelier than rare ones.
+   * Calls `task` at a random moment, unless the function that it returns is called before. Frequent kinds are no likelier than rare ones.
    * @param oneIn the odds of the first moment of a kind on a machine
    */
   choose(
@@ -66,7 +67,7 @@ export class Moments {
     random: RandomStream,
     isActor: (machine: Machine) => boolean,
     task: (moment: StepMoment) => void,
-  ): void {
+  ): () => void {
     const counts = new Map<number, number>();
     this.#listener = (kind, moment) => {
       const key = combineHashes(kind, moment.actor.index);
@@ -76,10 +77,9 @@ export class Moments {
       if (count > chancesMax || !isActor(moment.actor)) return;
       if (random.below(count * oneIn * (this.#routine.has(kind) ? routineFactor : 1)) === 0) task(moment);
     };
-  }
-
-  stop(): void {
-    this.#listener = undefined;
+    return () => {
+      this.#listener = undefined;
+    };
   }
 
   #note(index: number, hash: number): void {
@@ -91,16 +91,16 @@ export class Moments {
     const effects = this.#effects[index]!;
     if (effects === 0) return;
     const world = this.#world;
-    const cause = this.#arrival?.event === world.loop.event ? this.#arrival.packet : undefined;
-    if (cause !== undefined) this.#causes[index] = cause.kind.hash;
-    if (cause !== undefined && cause.from !== index && world.isServer(cause.from))
-      this.#informants[index] = world.machines[cause.from];
-    const packets = this.#sent;
+    const cause = this.#arrival?.event === world.loop.event ? this.#arrival.message : undefined;
+    if (cause !== undefined) this.#causes[index] = cause.packet.kind.hash;
+    if (cause !== undefined && cause.from !== actor && world.isServer(cause.from.index))
+      this.#informants[index] = cause.from;
+    const messages = this.#sent;
     this.#sent = [];
     this.#effects[index] = 0;
     this.#listener?.(combineHashes(this.#causes[index]! + Number(cause !== undefined), effects), {
       actor,
-      packets,
+      messages,
     });
   }
 }

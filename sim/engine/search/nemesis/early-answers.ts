@@ -3,8 +3,8 @@
  * answer does not wait, although changes that this request or an earlier one made are not durable, then it has taken a shortcut: for
  * a retry, for a heartbeat, or because someone forgot to wait. A power loss at this moment shows whether the shortcut was safe.
  */
-import type { Machine } from '../../../world/machines/machine.ts';
-import type { Packet } from '../../../world/network/packet.ts';
+import type { Machine } from '../../world/machines/machine.ts';
+import type { Packet } from '../../world/network/packet.ts';
 
 /** The requests of one kind from one machine that have no answer yet. */
 interface Open {
