@@ -1,6 +1,8 @@
 /** Runs scenarios and bodies as `assertHolds` and `simulate` do, but lets tests look inside the result. Bodies are neither shrunk nor saved. */
 
 import { test } from 'vitest';
+import { reasonText } from '../reports/index.ts';
+import { judgeSweep } from '../sim/engine/index.ts';
 import { plugins } from '../sim/plugins.ts';
 import { framesOf, whereIn } from '../sim/sandbox/guards/nondeterminism.ts';
 import { type AssertOptions, checkAt } from '../sim/testing/check.ts';
@@ -8,6 +10,7 @@ import { currentTest } from '../sim/testing/current-test.ts';
 import type { ScenarioValue } from '../sim/testing/input.ts';
 import { callingLocation, type TestCall } from '../sim/testing/location.ts';
 import { failureError, inconclusiveError } from '../sim/testing/simulate/failure.ts';
+import { evidenceIn } from '../sim/testing/simulate/gaps.ts';
 import type { AnyOptions } from '../sim/testing/simulate/options.ts';
 import { caseOf, isHopeless, type TestRun } from '../sim/testing/simulate/search.ts';
 import { prepare } from '../sim/testing/simulate/simulate.ts';
@@ -43,19 +46,23 @@ export async function checkBody(
 ) {
   const location = callingTest();
   const options = { scenario, faults, ...(checks && { checks }), ...(seeds && { seeds }) };
-  const { search, seeds: all } = await prepare(location, currentTest(location), options, body);
+  const { search, loaded, seeds: all } = await prepare(location, currentTest(location), options, body);
   const runs: TestRun<unknown>[] = [];
   for (const seed of all) if (!runs.at(-1)?.hasFailed) runs.push(await search.run(caseOf(seed)));
   const outcomes = runs.map(({ outcome }) => outcome);
-  const blamed = runs.find((run) => run.hasFailed || isHopeless(run));
+  const blamed = runs.find((run) => run.hasFailed || isHopeless(run.outcome));
   if (blamed !== undefined) {
     const run = blamed.outcome.isAborted ? blamed : await search.run(blamed.testCase, 'full');
     const failure = run.hasFailed && run.outcome.record ? run.explain() : undefined;
     return { outcomes, failure, error: failureError(location, run, { seed: run.testCase.seed, notes: [] }) };
   }
   const again = twice ? (await search.run(caseOf(all[0]!))).outcome : outcomes[0]!;
+  const { outcomes: counted, doubts } = evidenceIn(loaded, runs);
   const inconclusiveReasons = [
-    ...search.whyInconclusive(runs),
+    // No seed is added here for faults that had no effect.
+    ...judgeSweep(loaded, counted, { doubts })
+      .reasons.filter(({ type }) => type !== 'idle-nemesis')
+      .map(reasonText),
     ...(again.fingerprint === outcomes[0]!.fingerprint ? [] : ['two runs differed']),
   ];
   return {

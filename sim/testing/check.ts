@@ -2,13 +2,11 @@
 
 import { printableInColor, type SuggestedCommand } from '../../reports/index.ts';
 import { propertiesOf } from '../check/plain.ts';
-import { type DrawnValues, Draws } from './draws.ts';
-import { GeneratedScenarios, hasArbitraries } from './generated-scenarios.ts';
 import type { InputOptions, ScenarioValue } from './input.ts';
-import { KeptScenarios } from './kept-scenarios.ts';
 import { foreignFrames, type TestCall } from './location.ts';
 import { checkOptionNames } from './option-names.ts';
 import { runTest, type TestOptions, type TestResult } from './run-test.ts';
+import { ScenarioCases } from './scenario-cases.ts';
 import { loadForTest } from './test-inputs.ts';
 
 /** Options for `assertHolds`. */
@@ -82,20 +80,7 @@ export async function assertHoldsAt(
   options: AssertOptions,
 ): Promise<void> {
   checkOptionNames('options', options, optionsOfCheck);
-  const kept = new KeptScenarios(location, scenario, options.set);
-  const generated = hasArbitraries(scenario)
-    ? new GeneratedScenarios(location, scenario, options)
-    : undefined;
-  const first: DrawnValues = { seed: '1', paths: [] };
-  const input = await (generated?.load(first) ?? loadForTest(location, scenario as ScenarioValue, options));
-  const { isInMemory } = input.loaded;
-  const kindFor = (draws: Draws) => (isInMemory ? kept.kindFor(draws) : {});
-  const load = async (drawn: DrawnValues) =>
-    generated?.load(drawn) ?? { loaded: input.loaded, draws: new Draws(drawn) };
-  const result =
-    (isInMemory && (await kept.replay(load))) ??
-    (await (generated?.search(kindFor) ??
-      runTest(location, input, { bail: true, ...options }, kindFor(new Draws(first)))));
+  const result = await new ScenarioCases(location, scenario, options).run();
   if (result !== undefined) throwUnlessOk(location, result);
 }
 

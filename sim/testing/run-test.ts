@@ -2,13 +2,12 @@
 
 import { availableParallelism } from 'node:os';
 import {
-  causeLines,
   causeText,
-  differenceText,
   type FailureGroup,
   groupFailures,
   isGood,
   isNew,
+  printableLines,
   type ReportedFinding,
   type Result,
   reasonText,
@@ -20,20 +19,23 @@ import {
 import { adviceOn } from '../../reports/terminal/advice.ts';
 import { renameText } from '../../reports/terminal/findings.ts';
 import type { Finding, Nondeterminism, Outcome, Sweep, Violation } from '../engine/index.ts';
+import { type Problem, problemLines } from '../engine/scenario/problem.ts';
 import { withVariable } from '../platform/shell.ts';
 import { masked } from '../programs/secrets/secrets.ts';
+import type { AcceptedFindings } from '../sweep/findings/accepted-findings.ts';
 import { isUnexpected, looksTolerated } from '../sweep/findings/identity.ts';
 import { loadAcceptedFindings } from '../sweep/load/accepted-findings.ts';
-import { seedCommand } from '../sweep/runner/examine.ts';
+import type { Loaded } from '../sweep/load/load.ts';
+import { type ExamineOptions, seedCommand } from '../sweep/runner/examine.ts';
 import { callingThread } from '../sweep/runner/perform.ts';
 import { type Plan, runScenarios } from '../sweep/runner/scenarios.ts';
-import { WorkerPool } from '../sweep/runner/worker-pool.ts';
+import { type JobRunner, WorkerPool } from '../sweep/runner/worker-pool.ts';
 import { identifyTest, showTrace, testCommand } from './commands.ts';
 import { warnOnce } from './exits.ts';
 import { asScenarioError, type Input } from './input.ts';
 import type { TestLocation } from './location.ts';
 import { type SeedOptions, seedInFocus, seedsFor, seedsText } from './seeds.ts';
-import { warningsOfPass } from './warnings.ts';
+import { differenceLines, warningsOfPass } from './warnings.ts';
 
 /** The reasons whose advice also suits a test, whose scenario may have no file. */
 const alwaysAdvised = ['untested-routes', 'hidden-by-finding', 'ended-at-finding', 'stale-acceptance'];
@@ -115,146 +117,184 @@ export async function runTest(
   options: TestOptions,
   kind: TestKind = {},
 ): Promise<TestResult> {
-  const { file } = input;
-  const owner = file === undefined ? `${identifyTest(location)} > ${input.loaded.hash}` : undefined;
-  const loaded = { owner, ...input.loaded };
-  const { name, scenario } = loaded;
-  const seeds = kind.seeds ?? seedsFor(options, scenario);
-  const isFixed = options.seed !== undefined || kind.seeds !== undefined;
-  const whole = testCommand(location);
-  const again = (seed: string): string =>
-    kind.command ?? (isFixed ? whole : withVariable('SKERRY_SEED', seed, whole));
-  const warnings: string[] = [];
-  const acceptedFindings =
-    loaded.isInMemory || loaded.hooks ? undefined : await loadAcceptedFindings().catch(asScenarioError);
-  const result = await sweepSeeds({ ...input, loaded }, seeds, options, {
-    acceptedFindings,
-    ...(options.signal && { signal: options.signal }),
-    ...(loaded.isInMemory && {
-      describeTest: (finding) => ({
-        command: again(finding.outcome.seed),
-        report: testFailureText({ name, finding: masked(finding), seeds: 1, commands: [] }),
-      }),
-    }),
-    listener: {
-      shrinking: (_, seed) => {
-        kind.onFailure?.(seed);
-        return { show() {}, stop() {} };
-      },
-      notRepeated: (_, error) => warnings.push(`it could not be repeated: ${error.message}`),
-      notSaved: (_, error) => warnings.push(`it could not be saved: ${(error as Error).message}`),
-    },
-  });
-  if (!isFixed && seedInFocus() !== undefined) await showTrace(loaded, seeds[0]!);
-
-  const { sweep, findings, nondeterministic } = result;
-  const fresh = findings.filter((finding) => isNew(scenario, finding));
-  const isToBlame = (outcome: Outcome) =>
-    !looksTolerated(loaded, outcome, acceptedFindings) ||
-    fresh.some((finding) => finding.outcome.seed === outcome.seed);
-  const failing = sweep.outcomes.filter(
-    (outcome) => sweep.verdict === 'failed' && isUnexpected(scenario, outcome) && isToBlame(outcome),
-  );
-  const common = {
-    ...sweep,
-    file: file ?? location.file ?? name,
-    ok: isGood(statusOf(result)),
-    failing: failing.map(({ seed }) => seed),
-    findings: groupFailures([result]),
-    nondeterministic,
-  };
-  for (const text of common.ok ? warningsOfPass(loaded, sweep.outcomes) : []) warnOnce(text);
-  if (common.ok) return { ...common, text: '', commands: [] };
-
-  const range = isFixed || seeds.length < 2 ? undefined : seedsText(seeds, options, scenario);
-  const all = {
-    what: 'the whole test',
-    command: range === undefined ? whole : withVariable('SKERRY_SEEDS', range, whole),
-  };
-  const blamed = findBlamed(result, [...fresh.map(({ outcome }) => outcome), ...failing]);
-  if (blamed === undefined) {
-    const advice = sweep.reasons
-      .filter(({ type }) => scenario.regression !== undefined || alwaysAdvised.includes(type))
-      .flatMap((reason) => adviceOn(reason, result) ?? []);
-    return {
-      ...common,
-      text: sweepFailureText(name, sweep.verdict, [...sweep.reasons.map(reasonText), ...advice], [all]),
-      commands: [all],
-    };
-  }
-  const { seed, nondeterminismSource, verdict, violations } = blamed;
-  const saved = findings.find(({ outcome }) => outcome.seed === seed);
-  const failure = saved ?? { outcome: blamed };
-  const outside = saved?.file === undefined ? file && seedCommand(loaded, seed) : saved.replay;
-  const commands = [
-    {
-      what: kind.command === undefined ? 'this seed again' : 'this scenario again',
-      command: again(seed),
-    },
-    outside === undefined || loaded.isInMemory
-      ? all
-      : { what: 'without the test', command: `npx ${outside}` },
-  ].filter(({ command }, index, [first]) => index === 0 || command !== first!.command);
-  const [differing] = nondeterministic;
-  if (differing !== undefined && nondeterminismSource === undefined) {
-    const reasons = [
-      `two runs of this seed differed: ${differenceText(differing)}`,
-      ...causeLines(differing),
-    ];
-    return {
-      ...common,
-      failure,
-      commands,
-      text: sweepFailureText(`${name}: seed ${seed}`, 'inconclusive', reasons, commands),
-    };
-  }
-  const text = testFailureText({
-    name,
-    finding: failure,
-    seeds: isFixed ? 1 : seeds.length,
-    commands,
-    values: kind.values,
-    isStated: violations[0] !== undefined && kind.isStated?.(violations[0]) === true,
-    warnings: [
-      ...warnings,
-      ...(kind.notes ?? []),
-      ...(verdict === 'failed' && kind.onExamined ? [kind.onExamined(failure)] : []),
-      ...fresh.flatMap(({ renamed }) =>
-        renamed ? renameText(renamed.entry.finding, `npx ${renamed.command}`) : [],
-      ),
-      ...fresh.slice(1).map(({ cause, replay }) => `also found: ${causeText(cause!)} (${replay})`),
-    ],
-  });
-  return { ...common, failure, text, commands };
-}
-
-async function sweepSeeds(
-  input: Input,
-  seeds: readonly string[],
-  options: TestOptions,
-  plan: Partial<Plan>,
-): Promise<Result> {
+  const acceptedFindings = input.loaded.hooks
+    ? undefined
+    : await loadAcceptedFindings().catch(asScenarioError);
+  const report = new TestReport(location, input, options, kind, acceptedFindings);
+  const { loaded } = report;
+  const seeds = kind.seeds ?? seedsFor(options, loaded.scenario);
   const jobs = countWorkers(input, options);
   await using workers = new WorkerPool();
   const hasDefaultSeeds = (options.seed ?? options.seeds ?? seedInFocus()) === undefined;
   const isOneRun = (options.seed ?? seedInFocus()) !== undefined;
-  const results = runScenarios([{ loaded: input.loaded, seeds, hasDefaultSeeds, isOneRun }], {
-    ...plan,
-    pool: jobs === 0 ? callingThread : workers,
+  const results = runScenarios([{ loaded, seeds, hasDefaultSeeds, isOneRun }], {
+    ...report.examination(jobs === 0 ? callingThread : workers),
     jobs,
     ...(options.bail !== undefined && { bail: options.bail }),
     budgetMs: options.budgetMs,
     checkDeterminism: options.twice ?? false,
     runsOnce: options.twice === false,
-    shrink: { what: options.shrink === false ? 'nothing' : 'unexpected', budget: shrinkBudget },
     skipsExpected: true,
   });
   const { value } = await results.next().catch(asScenarioError);
   options.signal?.throwIfAborted();
-  return masked(value.result);
+  if ((options.seed ?? kind.seeds) === undefined && isOneRun) await showTrace(loaded, seeds[0]!);
+  return report.on(value.result, seeds);
 }
 
-function countWorkers({ loaded, file }: Input, { jobs }: TestOptions): number {
+export const warnAbout = (problem: Problem): void => warnOnce(printableLines(problemLines(problem)));
+
+/** Says how the failures of one scenario are examined for its test, and puts its result into words. */
+export class TestReport {
+  /** The scenario, with the test as the owner of its failure files. */
+  readonly loaded: Loaded;
+  readonly #location: TestLocation;
+  readonly #file: string | undefined;
+  readonly #options: TestOptions;
+  readonly #kind: TestKind;
+  readonly #acceptedFindings: AcceptedFindings | undefined;
+  /** What has gone wrong while a failure was examined. */
+  readonly #mishaps: string[] = [];
+
+  constructor(
+    location: TestLocation,
+    { loaded, file }: Input,
+    options: TestOptions,
+    kind: TestKind,
+    acceptedFindings: AcceptedFindings | undefined,
+  ) {
+    this.loaded = {
+      owner: file === undefined ? `${identifyTest(location)} > ${loaded.hash}` : undefined,
+      ...loaded,
+    };
+    [this.#location, this.#file, this.#options] = [location, file, options];
+    [this.#kind, this.#acceptedFindings] = [kind, acceptedFindings];
+  }
+
+  examination(pool: JobRunner): ExamineOptions & Pick<Plan, 'listener'> {
+    const [{ name, isInMemory }, { signal, shrink }] = [this.loaded, this.#options];
+    return {
+      pool,
+      acceptedFindings: this.#acceptedFindings,
+      shrink: { what: shrink === false ? 'nothing' : 'unexpected', budget: shrinkBudget },
+      ...(signal && { signal }),
+      ...(isInMemory && {
+        describeTest: (finding) => ({
+          command: this.#commandFor(finding.outcome.seed),
+          report: testFailureText({ name, finding: masked(finding), seeds: 1, commands: [] }),
+        }),
+      }),
+      listener: {
+        warned: warnAbout,
+        shrinking: (_, seed) => {
+          this.#kind.onFailure?.(seed);
+          return { show() {}, stop() {} };
+        },
+        notRepeated: (_, error) => this.#mishaps.push(`it could not be repeated: ${error.message}`),
+        notSaved: (_, error) => this.#mishaps.push(`it could not be saved: ${(error as Error).message}`),
+      },
+    };
+  }
+
+  #commandFor(seed: string): string {
+    const whole = testCommand(this.#location);
+    return (
+      this.#kind.command ??
+      (this.#options.seed === undefined ? withVariable('SKERRY_SEED', seed, whole) : whole)
+    );
+  }
+
+  /** Prints the warnings of a result that is ok. */
+  on(unmasked: Result, seeds: readonly string[]): TestResult {
+    const [{ loaded }, location, file, options, kind] = [
+      this,
+      this.#location,
+      this.#file,
+      this.#options,
+      this.#kind,
+    ];
+    const [result, { name, scenario }, whole] = [masked(unmasked), loaded, testCommand(location)];
+    const { sweep, findings, nondeterministic } = result;
+    const fresh = findings.filter((finding) => isNew(scenario, finding));
+    const isToBlame = (outcome: Outcome) =>
+      !looksTolerated(loaded, outcome, this.#acceptedFindings) ||
+      fresh.some((finding) => finding.outcome.seed === outcome.seed);
+    const failing = sweep.outcomes.filter(
+      (outcome) => sweep.verdict === 'failed' && isUnexpected(scenario, outcome) && isToBlame(outcome),
+    );
+    const common = {
+      ...sweep,
+      file: file ?? location.file ?? name,
+      ok: isGood(statusOf(result)),
+      failing: failing.map(({ seed }) => seed),
+      findings: groupFailures([result]),
+      nondeterministic,
+    };
+    for (const text of common.ok ? warningsOfPass(name, loaded, result) : []) warnOnce(text);
+    if (common.ok) return { ...common, text: '', commands: [] };
+
+    const range =
+      kind.seeds !== undefined || seeds.length < 2 ? undefined : seedsText(seeds, options, scenario);
+    const all = {
+      what: 'the whole test',
+      command: range === undefined ? whole : withVariable('SKERRY_SEEDS', range, whole),
+    };
+    const blamed = findBlamed(result, [...fresh.map(({ outcome }) => outcome), ...failing]);
+    if (blamed === undefined) {
+      const advice = sweep.reasons
+        .filter(({ type }) => scenario.regression !== undefined || alwaysAdvised.includes(type))
+        .flatMap((reason) => adviceOn(reason, result) ?? []);
+      return {
+        ...common,
+        text: sweepFailureText(name, sweep.verdict, [...sweep.reasons.map(reasonText), ...advice], [all]),
+        commands: [all],
+      };
+    }
+    const { seed, nondeterminismSource, verdict, violations } = blamed;
+    const saved = findings.find(({ outcome }) => outcome.seed === seed);
+    const failure = saved ?? { outcome: blamed };
+    const outside = saved?.file === undefined ? file && seedCommand(loaded, seed) : saved.replay;
+    const commands = [
+      {
+        what: kind.command === undefined ? 'this seed again' : 'this scenario again',
+        command: this.#commandFor(seed),
+      },
+      outside === undefined || loaded.isInMemory
+        ? all
+        : { what: 'without the test', command: `npx ${outside}` },
+    ].filter(({ command }, index, [first]) => index === 0 || command !== first!.command);
+    const [differing] = nondeterministic;
+    if (differing !== undefined && nondeterminismSource === undefined) {
+      const reasons = differenceLines(differing);
+      return {
+        ...common,
+        failure,
+        commands,
+        text: sweepFailureText(name, 'inconclusive', reasons, commands),
+      };
+    }
+    const text = testFailureText({
+      name,
+      finding: failure,
+      seeds: seeds.length,
+      commands,
+      values: kind.values,
+      isStated: violations[0] !== undefined && kind.isStated?.(violations[0]) === true,
+      warnings: [
+        ...this.#mishaps,
+        ...(kind.notes ?? []),
+        ...(verdict === 'failed' && kind.onExamined ? [kind.onExamined(failure)] : []),
+        ...fresh.flatMap(({ renamed }) =>
+          renamed && !loaded.isInMemory ? renameText(renamed.entry.finding, `npx ${renamed.command}`) : [],
+        ),
+        ...fresh.slice(1).map(({ cause, replay }) => `also found: ${causeText(cause!)} (${replay})`),
+      ],
+    });
+    return { ...common, failure, text, commands };
+  }
+}
+
+export function countWorkers({ loaded, file }: Input, { jobs }: TestOptions): number {
   if (!loaded.isInMemory)
     return jobs ?? (file === undefined && !loaded.isRealTime ? 0 : availableParallelism());
   if (jobs === undefined || jobs === 0) return 0;

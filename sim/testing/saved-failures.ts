@@ -10,7 +10,7 @@ import { readTextSync } from '../platform/text.ts';
 import { masked, maskedExcept, missingSecrets, unmasked } from '../programs/secrets/secrets.ts';
 import { readSource } from '../sandbox/modules/whole-file.ts';
 import type { CurrentTest } from './current-test.ts';
-import { type DrawnValues, isArbitrary } from './draws.ts';
+import { type DrawnValues, type Draws, isArbitrary } from './draws.ts';
 import { ScenarioError } from './input.ts';
 
 /** All that it takes to repeat a run. */
@@ -96,16 +96,21 @@ export class SavedFailures<Plan> {
     });
   }
 
-  /** The warning for a failure that has passed without all of its faults. */
-  get disarmedText(): string {
-    return this.#outdated('no longer tests anything, because its faults do not take effect');
+  /**
+   * The warnings for a failure that has passed, if that may not be thanks to a fix.
+   * @param isDisarmed whether some of its faults had no effect
+   */
+  doubtsAbout(failure: SavedFailure<Plan>, { generatedTexts }: Draws, isDisarmed: boolean): string[] {
+    return [
+      ...(isDisarmed
+        ? [this.#outdated('no longer tests anything, because its faults do not take effect')]
+        : []),
+      ...[this.#otherValuesText(failure, generatedTexts) ?? []].flat(),
+    ];
   }
 
-  /**
-   * The warning for a failure that has passed, if that may be because it drew other values.
-   * @param values those that it has drawn now. After a fix, a run may draw more or fewer
-   */
-  otherValuesText({ values: saved }: SavedFailure<Plan>, values: readonly string[]): string | undefined {
+  /** @param values those that it has drawn now. After a fix, a run may draw more or fewer */
+  #otherValuesText({ values: saved }: SavedFailure<Plan>, values: readonly string[]): string | undefined {
     if (saved === undefined)
       return values.length === 0
         ? undefined

@@ -1,21 +1,35 @@
-/** What the user must know about a test that has passed. */
+/** What the user must know about a test in which no check has failed. */
+
+import { causeLines, differenceText, printable, type Result, statusOf } from '../../reports/index.ts';
+import { testWarningTexts } from '../../reports/terminal/test-warnings.ts';
 import { engineLimits } from '../../reports/words/engines.ts';
-import type { Outcome, Protocol } from '../engine/index.ts';
+import type { Nondeterminism, Protocol } from '../engine/index.ts';
 import type { Loaded } from '../sweep/load/load.ts';
 
 const sharedVariablesText = ({ name }: Protocol): string =>
   `the protocol "${name}" was passed as a value, so variables outside its programs have survived every crash. ` +
   "To reset them on a crash, export the protocol from its own module and pass the path: protocol: './my-protocol.ts'";
 
-/** What a pass does not show. */
+/** What a pass does not show, and the findings that it has tolerated. A test has no report, so these are all that it says. */
 export function warningsOfPass(
+  name: string,
   { scenario, sharesVariables }: Loaded,
-  outcomes: readonly Outcome[],
+  result: Result,
 ): string[] {
-  const hasCrashed = outcomes.some(({ faults }) => (faults.kill ?? 0) + (faults.restart ?? 0) > 0);
+  const hasCrashed = result.sweep.outcomes.some(
+    ({ faults }) => (faults.kill ?? 0) + (faults.restart ?? 0) > 0,
+  );
   const limits = engineLimits(scenario).join('\n');
   return [
     ...(hasCrashed && sharesVariables ? [sharedVariablesText(sharesVariables)] : []),
     ...(limits === '' ? [] : [limits]),
+    ...(statusOf(result) === 'passed' ? testWarningTexts(result) : []).map((text) =>
+      printable(`${name}: ${text}`),
+    ),
   ];
 }
+
+export const differenceLines = (differing: Nondeterminism): string[] => [
+  `two runs of seed ${differing.seed} differed: ${differenceText(differing)}`,
+  ...causeLines(differing),
+];

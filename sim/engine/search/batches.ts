@@ -10,6 +10,7 @@ import { methodOf } from './method.ts';
 import { onlyRepeatsWrongData } from './repetition.ts';
 import { withSingleFaults } from './single-fault-phase.ts';
 import { hasOnlyWarnings, judgeSweep, lacksEvidence, reasonsOfRuns } from './sweep.ts';
+import type { SweepFacts } from './sweep-result.ts';
 import { hasTimings, timingSeeds } from './timings.ts';
 
 /** The seeds of a sweep, and when it stops. */
@@ -19,6 +20,8 @@ export interface SeedPlan {
   readonly reserve?: readonly string[];
   /** Further seeds, which run a few at a time for as long as the sweep is inconclusive for lack of evidence. */
   readonly forEvidence?: readonly string[];
+  /** Tells that, if not all outcomes count, or more than outcomes do. */
+  lacksEvidence?(facts: SweepFacts): boolean;
   /** Further seeds run until all have done this much work, unless the sweep is inconclusive or only repeats a failure; see `effortDefault`. */
   readonly effort?: number | undefined;
   /** Whether a failure may turn out to be an accepted one. The search then goes on however often that occurs. */
@@ -60,15 +63,18 @@ export function endsSweep(scenario: Scenario, plan: Omit<SeedPlan, 'seeds'>, out
   if (scenario.regression && outcome.reasons.some(({ type }) => type === 'unanswered-probes')) return true;
   if (plan.bail && (outcome.nondeterminismSource ?? outcome.unsupported) !== undefined) return true;
   const stopsAtFailure = plan.bail === true || plan.untilFailure === true;
-  return stopsAtFailure && outcome.verdict === 'failed' && !isTolerated(scenario, plan, outcome);
+  return stopsAtFailure && outcome.verdict === 'failed' && !isToleratedBy(scenario, plan, outcome);
 }
 
 /** The rules for the seeds of an effort. Even without `bail`, these stop at a run that is unsupported or not deterministic. */
 export const rulesOfEffort = <Plan extends Omit<SeedPlan, 'seeds'>>(plan: Plan): Plan =>
   plan.bail ? plan : { ...plan, bail: true, isTolerated: () => true };
 
-const isTolerated = (scenario: Scenario, plan: Pick<SeedPlan, 'isTolerated'>, outcome: Outcome): boolean =>
-  plan.isTolerated?.(outcome) ?? hasOnlyWarnings(scenario, outcome);
+export const isToleratedBy = (
+  scenario: Scenario,
+  plan: Pick<SeedPlan, 'isTolerated'>,
+  outcome: Outcome,
+): boolean => plan.isTolerated?.(outcome) ?? hasOnlyWarnings(scenario, outcome);
 
 /**
  * Yields the seeds of single faults, the plan's seeds, then those for evidence and for its effort, and then the reserve.
@@ -127,8 +133,9 @@ export function* batchesOf(
 
   const forEvidence = [...(plan.forEvidence ?? [])];
   const areTolerated = () =>
-    outcomes.every((outcome) => outcome.verdict !== 'failed' || isTolerated(scenario, plan, outcome));
-  while (forEvidence.length > 0 && lacksEvidence(searched, outcomes, { areTolerated: areTolerated() }))
+    outcomes.every((outcome) => outcome.verdict !== 'failed' || isToleratedBy(scenario, plan, outcome));
+  const lacks = plan.lacksEvidence ?? ((facts) => lacksEvidence(searched, outcomes, facts));
+  while (forEvidence.length > 0 && lacks({ areTolerated: areTolerated() }))
     yield batch(forEvidence.splice(0, evidenceSeeds));
 
   const hasEnded = (rules: SeedPlan = bailing) =>

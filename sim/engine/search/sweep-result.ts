@@ -87,7 +87,7 @@ export interface UnusedCheck {
   readonly needs: readonly FactDescription[];
 }
 
-/** What a verdict depends on besides the outcomes. A plug-in adds its own facts by declaration merging. */
+/** What a verdict depends on besides the outcomes. */
 export interface SweepFacts {
   /** Whether other machines run the rest of the seeds: what all of them together must show is then not required. */
   readonly isPart?: boolean | undefined;
@@ -95,6 +95,8 @@ export interface SweepFacts {
   readonly areTolerated?: boolean;
   readonly isInterrupted?: boolean;
   readonly stale?: StaleEntries | undefined;
+  /** The reasons against a pass that only a test can see, since they are about runs that it has left out, or about its body. */
+  readonly doubts?: readonly SweepReason[];
   /** How many findings neither pass nor fail by themselves, so that the user has yet to review them. */
   readonly openFindings?: number;
 }
@@ -186,6 +188,13 @@ type EngineReason =
       readonly findings: readonly string[];
       readonly ended: number;
       readonly seeds: number;
+    }
+  /** Too many runs have ended before the body of their test: `crashed` of them at a crash, as in `message`, and the others at `fc.pre`. */
+  | {
+      readonly type: 'cut-short';
+      readonly crashed: number;
+      readonly seeds: number;
+      readonly message?: string;
     }
   /** Some accepted bugs are gone, and would be accepted again if they came back. */
   | ({ readonly type: 'stale-acceptance' } & StaleEntries)

@@ -31,6 +31,7 @@ export const hasOnlyWarnings = (scenario: Scenario, { violations }: Outcome): bo
  * - a run that could hide a violation was not judged, for example because it exceeded a limit;
  * - its scenario does not say what the system guarantees;
  * - a plug-in knows of something that it has left `untested`;
+ * - a test has `doubts`;
  * - it has shown that an accepted bug is gone;
  * - too few runs had anything to judge (`haveSeenTooLittle`), or the median run did less than the scenario requires (`busyRunsMin`);
  * - together they do not show that the system works (`unproven`);
@@ -61,7 +62,7 @@ export function judgeSweep(
   | 'guarantees'
 > {
   const { scenario } = searched;
-  const { isPart = false, areTolerated = false, isInterrupted = false, stale } = facts;
+  const { isPart = false, areTolerated = false, isInterrupted = false, stale, doubts = [] } = facts;
   const method = methodOf(searched);
   const medians = mediansOf(outcomes);
   const checks = checkTotalsOf(outcomes);
@@ -87,7 +88,7 @@ export function judgeSweep(
     : [
         ...searched.catalogue.plugins.flatMap((plugin) => plugin.untested?.(outcomes, facts) ?? []),
         ...withLikelyCause(
-          inconclusiveReasons(searched, outcomes, { medians, sometimes, checks }),
+          withDoubts(inconclusiveReasons(searched, outcomes, { medians, sometimes, checks }), doubts),
           outcomes,
           endedEarly,
         ),
@@ -142,10 +143,17 @@ export function lacksEvidence(
           'early-faults',
           'idle-roles',
           'ended-at-finding',
+          'cut-short',
         ].includes(type);
   const open = reasonsOfRuns(reasons);
   return verdict === 'inconclusive' && open.length > 0 && open.every(mayBeChance);
 }
+
+/** A doubt takes the place of a reason of its type, and explains why no run is left. */
+const withDoubts = (reasons: SweepReason[], doubts: readonly SweepReason[]): SweepReason[] => [
+  ...reasons.filter(({ type }) => doubts.every((doubt) => type !== doubt.type && type !== 'no-seeds')),
+  ...doubts,
+];
 
 /** Runs that end at an accepted finding have no chance to show much. If most did, that is why the sweep has shown too little. */
 function withLikelyCause(
@@ -224,9 +232,9 @@ function inconclusiveReasons(
       .map((of): SweepReason => ({ type: 'too-few', of, median: medians[of], required: required[of] })),
     ...(isFew ? [] : neverTrue).map((check): SweepReason => ({ type: 'never-true', check, seeds })),
     // One seed asks for one particular run, and a few runs of an application are too slow to be followed by more.
-    ...(seeds === 1 || (isFew && !systemKindOf(scenario).hasShortRuns)
+    ...(seeds === 1 || (isFew && !systemKindOf(scenario).hasShortRuns) || outcomes.some(hadFaults)
       ? []
-      : idleNemesis(scenario, outcomes)),
+      : idleFaultsOf(scenario, seeds)),
   ];
 }
 
@@ -298,19 +306,14 @@ const hasSeenTooLittle = (outcome: Outcome, reported: ReadonlySet<string>): bool
 const isUneventful = ({ reasons }: Outcome): boolean =>
   reasons.every(({ type }) => type === 'idle-fault' || type === 'no-operations');
 
-/** A reason if the scenario has random faults, and no fault had an effect in any run. */
-function idleNemesis(
-  { nemesis, machines, without = [] }: Scenario,
-  outcomes: readonly Outcome[],
-): SweepReason[] {
+/** What is wrong if no fault has had an effect in so many runs: nothing, unless the scenario has random faults. */
+export function idleFaultsOf({ nemesis, machines, without = [] }: Scenario, seeds: number): SweepReason[] {
   // In Maelstrom's exercises, to need no messages between nodes is the best way to survive partitions.
   const exempt = protocolsOf(machines).some(isMaelstromNode) ? [...without, 'partition'] : without;
   const kinds = distinctBy((nemesis?.faults ?? []).map(({ kind }) => kind)).filter(
     (kind) => !exempt.includes(kind),
   );
-  return kinds.length === 0 || outcomes.some(hadFaults)
-    ? []
-    : [{ type: 'idle-nemesis', kinds, seeds: outcomes.length }];
+  return kinds.length === 0 ? [] : [{ type: 'idle-nemesis', kinds, seeds }];
 }
 
 function unexpectedReasons(

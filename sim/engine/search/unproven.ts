@@ -49,7 +49,8 @@ export function unproven(searched: Searchable, outcomes: readonly Outcome[]): Sw
 const omittedIn = ({ omitted = {} }: Scenario): SweepReason[] =>
   Object.entries(omitted).map(([name, why]) => ({ type: 'omitted', name, why }));
 
-function unexercised(outcomes: readonly Outcome[]): SweepReason[] | undefined {
+/** Undefined if something has happened, each kind of operation has succeeded, and what was written has been read. */
+export function unexercised(outcomes: readonly Outcome[]): SweepReason[] | undefined {
   const kinds = new Map<string, KindCounts>();
   const readsBack = new Set<boolean | undefined>();
   let isIdle = true;

@@ -8,12 +8,14 @@ import type { AcceptedFinding } from '../../../reports/result.ts';
 import { newerFormat } from '../../check/format-version.ts';
 import { type Cause, faultClasses, isSameCause, mayShow } from '../../check/index.ts';
 import { propertiesOf } from '../../check/plain.ts';
+import { holdsObjects } from '../../engine/scenario/machines/objects.ts';
 import { pathsOf } from '../../engine/scenario/machines/section.ts';
 import { protocolsOf } from '../../engine/scenario/machines/spec.ts';
 import { isModulePath, splitModulePath } from '../../engine/scenario/module-path.ts';
 import { check } from '../../engine/scenario/notation/issues.ts';
 import { map, nameOf, text } from '../../engine/scenario/notation/values.ts';
 import { readYaml } from '../../engine/scenario/notation/yaml.ts';
+import { testCheck } from '../../engine/verdict/results.ts';
 import { relativePath } from '../../platform/paths.ts';
 import { readText } from '../../platform/text.ts';
 import { masked, unmasked } from '../../programs/secrets/secrets.ts';
@@ -116,7 +118,8 @@ export class AcceptedFindings {
 
   /** @param isMinimal whether the run has only the faults that it needs. If not, it matches any entry whose faults it includes. */
   find(subject: FindingSubject, cause: Cause, isMinimal: boolean): AcceptedFinding | undefined {
-    if (this.entries.length === 0) return undefined;
+    // All assertions of a test have this name, so one entry would hide them all.
+    if (this.entries.length === 0 || cause.name === testCheck) return undefined;
     const seen = traitsOf(cause, subject.scenario, dirname(this.path));
     const entryFor = (traits: Traits) =>
       this.entries.find((entry) => {
@@ -284,9 +287,10 @@ export class AcceptedFindings {
     return /^\.\.|node_modules\//.test(path) ? name : path;
   }
 
-  /** Identifies the code that a scenario runs. Scenarios that run the same code get the same result, whichever folder they are in. */
+  /** Identifies the code that a scenario runs. Scenarios that run the same code get the same result, whichever folder they are in. For objects, that is the file of their test. */
   #programsOf(source: MachinesOf): string[] {
     const { machines } = source.scenario;
+    if (holdsObjects(machines)) return [this.#relative(source.file)];
     const code = Object.entries(machines).filter(([, { kind }]) => kind === 'program' || kind === 'protocol');
     const files = code
       .flatMap(

@@ -1,13 +1,7 @@
-/** The loop under `skerry run` and under every test: sweep the seeds, then examine, shrink and save the failures. */
+/** Takes scenarios through the loop over seeds, for `skerry run` and for tests: plans their seeds, shares a budget, and tells of the progress. */
 
-import { counted, type ReportedFinding, type Result } from '../../../reports/index.ts';
-import {
-  judgeSweep,
-  type Nondeterminism,
-  type Outcome,
-  type SeedRequest,
-  type Violation,
-} from '../../engine/index.ts';
+import { counted, type Result } from '../../../reports/index.ts';
+import { judgeSweep, type Outcome, type SeedRequest, type Violation } from '../../engine/index.ts';
 import { focusedOn } from '../../engine/run/judging/causes.ts';
 import type { Problem } from '../../engine/scenario/problem.ts';
 import { dueSeeds, endsSweep, finishedAmong, rulesOfEffort } from '../../engine/search/batches.ts';
@@ -20,12 +14,13 @@ import { shellArguments } from '../../platform/shell.ts';
 import { errorAsData } from '../../sandbox/threads/job.ts';
 import { filesOf } from '../findings/failure-file.ts';
 import { isUnexpected, looksTolerated, untoleratedIn } from '../findings/identity.ts';
-import { standingOf, type TriageOptions, triage } from '../findings/triage.ts';
+import type { TriageOptions } from '../findings/triage.ts';
 import { expectsFailure, type Loaded } from '../load/load.ts';
 import { abortedOutcome } from './aborted.ts';
 import { Allocation } from './allocation.ts';
 import { type ExamineListener, type ExamineOptions, examinerOf, isWorthShrinking } from './examine.ts';
 import { asExplored, explore } from './explore.ts';
+import { conclude, type Searched } from './loop.ts';
 import { runFully } from './one-run.ts';
 import { callingThread } from './perform.ts';
 import { conclusionOf, sweepPluginsOf } from './plugin.ts';
@@ -120,21 +115,19 @@ export async function* runScenarios(
   const takesTurns = budgetMs !== undefined && targets.length > 1 && !countsLines && changesMax === undefined;
   for await (const swept of takesTurns ? await inTurns(targets, timed, budgetMs) : inOrder(targets, timed)) {
     const target = targets.find(({ loaded }) => loaded === swept.loaded)!;
-    const result = await examined(swept, plan, found.get(swept.loaded));
-    // Shrinking may show that the failure at which a sweep has stopped is an accepted one. That must not leave the other seeds untried.
-    const isFalseStop =
-      result.stopped === 'bail' && swept.sweep.verdict === 'failed' && result.sweep.verdict !== 'failed';
-    const whole =
-      isFalseStop &&
-      (await sweepScenario(
-        target,
-        { ...timed, bail: false, ...(deadline && { budgetMs: Math.max(1, deadline.leftMs) }) },
-        undefined,
-      ));
-    yield {
-      loaded: swept.loaded,
-      result: whole ? await examined(whole, plan, found.get(swept.loaded)) : result,
+    const toConclude = (each: Swept) => asSearched(each, plan, found.get(swept.loaded));
+    const searchAll = async () => {
+      const rest = { ...timed, bail: false, ...(deadline && { budgetMs: Math.max(1, deadline.leftMs) }) };
+      return toConclude(await sweepScenario(target, rest, undefined));
     };
+    const { searched, judged, findings, nondeterministic } = await conclude(
+      toConclude(swept),
+      plan,
+      searchAll,
+    );
+    const { figures } = searched;
+    const result = { sweep: judged, scenario: swept.loaded.scenario, ...figures, findings, nondeterministic };
+    yield { loaded: swept.loaded, result: await withRecordedRun(swept.loaded, result, plan) };
   }
 }
 
@@ -342,55 +335,41 @@ async function sweepScenario(
 
 const isOverridden = ({ set = [] }: Loaded): boolean => set.length > 0;
 
-async function examined(
-  { loaded, sweep, preview, ...figures }: Swept,
-  plan: Plan,
-  found: object | undefined,
-): Promise<Result> {
-  const findings = await triage(loaded, sweep.outcomes, examinerOf(loaded, plan, preview), plan);
-  const acceptedFindings = isOverridden(loaded) ? undefined : plan.acceptedFindings;
-  const conclusion = conclusionOf({
-    subject: loaded,
-    outcomes: sweep.outcomes,
-    findings,
-    found,
-    acceptedFindings,
-  });
-  const facts = {
-    isPart: figures.origin?.asked[0]?.shard !== undefined,
-    ...standingOf(loaded.scenario, findings),
-    isInterrupted:
-      figures.stopped === 'interrupt' || (figures.stopped === 'budget' && hasTimings(loaded.scenario)),
-    ...conclusion?.facts,
-  };
-  const judged =
-    (facts.areTolerated || facts.isInterrupted || conclusion !== undefined) &&
-    judgeSweep(
-      sweep.explored ? { ...loaded, scenario: asExplored(loaded.scenario) } : loaded,
-      sweep.outcomes,
-      facts,
-    );
-  const first = sweep.outcomes.find(({ methodResults }) => methodResults?.progress === undefined);
-  const isMissing =
-    plan.isRecorded &&
-    findings.length === 0 &&
-    first !== undefined &&
-    !plan.signal?.aborted &&
-    !(figures.stopped === 'budget' && methodOf(loaded).isShare(first.seed));
-  const outcomes = isMissing
-    ? [await runFully(loaded, first.seed, plan), ...sweep.outcomes.filter((other) => other !== first)]
-    : sweep.outcomes;
-  const whole = { ...sweep, ...judged, outcomes };
+function asSearched({ loaded, sweep, preview, ...figures }: Swept, plan: Plan, found: object | undefined) {
+  const { outcomes, nondeterministic } = sweep;
   return {
-    sweep: conclusion?.applyTo(whole) ?? whole,
-    scenario: loaded.scenario,
-    ...figures,
-    findings,
-    nondeterministic: [...sweep.nondeterministic, ...findings.flatMap(varying)],
-  };
+    figures,
+    parts: [{ subject: loaded, outcomes, examiner: examinerOf(loaded, plan, preview) }],
+    nondeterministic,
+    hasBailed: figures.stopped === 'bail' && sweep.verdict === 'failed',
+    judge(standing, findings): SweepResult {
+      const acceptedFindings = isOverridden(loaded) ? undefined : plan.acceptedFindings;
+      const conclusion = conclusionOf({ subject: loaded, outcomes, findings, found, acceptedFindings });
+      const facts = {
+        isPart: figures.origin?.asked[0]?.shard !== undefined,
+        ...standing,
+        isInterrupted:
+          figures.stopped === 'interrupt' || (figures.stopped === 'budget' && hasTimings(loaded.scenario)),
+        ...conclusion?.facts,
+      };
+      // Judging a long sweep takes time, and nothing has changed its verdict.
+      if (!facts.areTolerated && !facts.isInterrupted && conclusion === undefined) return sweep;
+      const searched = sweep.explored ? { ...loaded, scenario: asExplored(loaded.scenario) } : loaded;
+      const judged = { ...sweep, ...judgeSweep(searched, outcomes, facts) };
+      return conclusion?.applyTo(judged) ?? judged;
+    },
+  } satisfies Searched & { figures: unknown };
 }
 
-/** A failure that was a different run when it was repeated. */
-function varying({ outcome: { seed, fingerprint }, repeatedAs }: ReportedFinding): Nondeterminism[] {
-  return repeatedAs === undefined ? [] : [{ seed, fingerprints: [fingerprint, repeatedAs] }];
+/** Records the first run if a reporter needs one, and no finding has any. */
+async function withRecordedRun(loaded: Loaded, result: Result, plan: Plan): Promise<Result> {
+  const { sweep, findings, stopped } = result;
+  if (!plan.isRecorded || findings.length > 0 || plan.signal?.aborted) return result;
+  const first = sweep.outcomes.find(({ methodResults }) => methodResults?.progress === undefined);
+  if (first === undefined || (stopped === 'budget' && methodOf(loaded).isShare(first.seed))) return result;
+  const outcomes = [
+    await runFully(loaded, first.seed, plan),
+    ...sweep.outcomes.filter((other) => other !== first),
+  ];
+  return { ...result, sweep: { ...sweep, outcomes } };
 }

@@ -1,4 +1,4 @@
-/** Turns the seeds of a sweep into jobs, and collects their outcomes. */
+/** Searches a scenario with seeds that run as jobs, usually in workers. */
 
 import { availableParallelism } from 'node:os';
 import {
@@ -8,10 +8,10 @@ import {
   type RunSettings,
   type Sweep,
 } from '../../engine/index.ts';
-import { batchesOf, endsSweep, type SeedPlan } from '../../engine/search/batches.ts';
+import { endsSweep, type SeedPlan } from '../../engine/search/batches.ts';
 import { Branches } from '../../engine/search/branches.ts';
 import { combinedCoverage } from '../../engine/search/coverage.ts';
-import { methodOf } from '../../engine/search/method.ts';
+import { methodOf, type SeedBatch } from '../../engine/search/method.ts';
 import { seedsToFailure } from '../../engine/search/seeds.ts';
 import { median } from '../../engine/search/statistics.ts';
 import { hasLostDatabase } from '../../engine/verdict/reason.ts';
@@ -19,6 +19,7 @@ import type { Loaded } from '../load/load.ts';
 import { FailuresInOrder } from './failures-in-order.ts';
 import type { Job, JobResult, RunJob } from './job-data.ts';
 import { withKnownResults } from './known-results.ts';
+import { differencesIn, search, type Venue } from './loop.ts';
 import { type OneRunOptions, runUntil } from './one-run.ts';
 import { SpillFile } from './spill-file.ts';
 import { borrowedOrNew, type JobRunner } from './worker-pool.ts';
@@ -94,16 +95,12 @@ export async function sweep(loaded: Loaded, options: SweepOptions): Promise<Swee
   if (options.signal?.aborted) end();
   const timer = options.budgetMs === undefined ? undefined : setTimeout(end, options.budgetMs);
   await using pool = borrowedOrNew(options.coverage ? undefined : options.pool);
-  const { results, abandoned } = await runSeeds(
-    loaded,
-    options,
-    options.around?.(pool) ?? pool,
-    ending,
-  ).finally(() => {
+  const venue = new Jobs(loaded, options, options.around?.(pool) ?? pool, ending);
+  const results = await search(loaded, venue, options).finally(() => {
     clearTimeout(timer);
     options.signal?.removeEventListener('abort', end);
   });
-  const outcomes = results.map(({ outcome }) => outcome);
+  const [outcomes, { abandoned }] = [results.map(({ outcome }) => outcome), venue];
   return {
     scenario: loaded.name,
     file: loaded.file,
@@ -113,114 +110,50 @@ export async function sweep(loaded: Loaded, options: SweepOptions): Promise<Swee
     ...(options.coverage && {
       coverage: combinedCoverage(results.flatMap(({ coverage }) => coverage ?? [])),
     }),
-    nondeterministic: results.flatMap(({ outcome: { seed }, difference }) =>
-      difference === undefined ? [] : [{ seed, ...difference }],
-    ),
+    nondeterministic: differencesIn(results),
   };
 }
 
-interface SweptSeeds {
-  readonly results: readonly JobResult[];
-  readonly abandoned?: Sweep['abandoned'];
-}
+/** Runs seeds as the jobs of a `JobRunner`. */
+class Jobs implements Venue<string, JobResult> {
+  readonly saved: readonly string[];
+  readonly branches: Branches | undefined;
+  /** The run that was still going on, after a long time, when the sweep was stopped. */
+  abandoned: Sweep['abandoned'];
+  readonly #loaded: Loaded;
+  readonly #options: SweepOptions;
+  readonly #runner: JobRunner;
+  readonly #ending: AbortController;
+  readonly #spillFile = new SpillFile();
+  /** The results of the saved seeds, which need not run again if the sweep comes to them. */
+  readonly #replayed = new Map<string, JobResult>();
 
-/** Tries the saved failures, runs the sweep's own seeds unless one of those ends it, and then repeats a short one. */
-async function runSeeds(
-  loaded: Loaded,
-  options: SweepOptions,
-  runner: JobRunner,
-  ending: AbortController,
-): Promise<SweptSeeds> {
-  const saved = await trySavedSeeds(loaded, options, runner, ending.signal);
-  const failedAgain = saved
-    .filter(({ outcome }) => outcome.verdict === 'failed')
-    .map((result) => ({ ...result, outcome: withoutObserved(result.outcome) }));
-  if (failedAgain.some(({ outcome }) => endsSweep(loaded.scenario, options, outcome))) {
-    for (const { outcome } of failedAgain) options.onOutcome?.(outcome);
-    return { results: failedAgain };
+  constructor(loaded: Loaded, options: SweepOptions, runner: JobRunner, ending: AbortController) {
+    [this.#loaded, this.#options, this.#runner, this.#ending] = [loaded, options, runner, ending];
+    this.saved = options.savedSeeds ?? [];
+    this.branches = options.branches ? new Branches() : undefined;
   }
-  const resultOf = (_: Loaded, job: Job) =>
-    job.type === 'run' && !job.twice ? saved.find(({ outcome }) => outcome.seed === job.seed) : undefined;
-  const remembering = saved.length === 0 ? runner : withKnownResults(runner, { resultOf });
-  const swept = await runBatches(loaded, options, remembering, ending);
-  const isMissed = ({ outcome }: JobResult) =>
-    swept.results.every((other) => other.outcome.seed !== outcome.seed);
-  const results = [...swept.results, ...failedAgain.filter(isMissed)];
-  return {
-    ...swept,
-    results: repeatsShortRun(loaded, options)
-      ? await withShortRunRepeated(results, loaded, options, runner)
-      : results,
-  };
-}
 
-/** One after the other, so that the worker of the first one has measured the system for the rest. Stops at the first that fails again. */
-async function trySavedSeeds(
-  loaded: Loaded,
-  options: SweepOptions,
-  pool: JobRunner,
-  signal: AbortSignal,
-): Promise<JobResult[]> {
-  const results: JobResult[] = [];
-  for (const seed of options.savedSeeds ?? []) {
+  async replay(seed: string): Promise<JobResult | undefined> {
+    const [loaded, options] = [this.#loaded, this.#options];
     options.onActivity?.(`trying the saved failure of seed ${seed}`);
-    const result = await runUntil(signal, loaded, jobOf(seed, false, options), { ...options, pool }, false);
-    if (result === undefined) break;
-    results.push({ ...result, outcome: withPlaces(result.outcome, loaded) });
-    if (result.outcome.verdict === 'passed') options.onSavedSeedPassed?.(seed);
-    if (result.outcome.verdict !== 'failed') continue;
-    options.onFailure?.(result.outcome);
-    if (!options.isTolerated?.(result.outcome)) break;
+    const result = await this.#perform(jobOf(seed, false, options), this.#ending.signal);
+    if (result === undefined) return undefined;
+    const outcome = withPlaces(result.outcome, loaded);
+    this.#replayed.set(seed, { ...result, outcome });
+    if (outcome.verdict === 'passed') options.onSavedSeedPassed?.(seed);
+    if (outcome.verdict === 'failed') {
+      options.onFailure?.(outcome);
+      if (endsSweep(loaded.scenario, options, outcome)) options.onOutcome?.(outcome);
+    }
+    return { ...result, outcome: withoutObserved(outcome) };
   }
-  return results;
-}
 
-/**
- * Whether determinism is checked at the end, when it is known which run is short. The first seeds of executables are among the longest.
- * A sweep with a budget has no time left at its end.
- */
-const repeatsShortRun = (loaded: Loaded, options: SweepOptions): boolean =>
-  loaded.catalogue.hasExecutables === true &&
-  !loaded.isRealTime &&
-  methodOf(loaded).plan === undefined &&
-  options.seeds.length > 1 &&
-  options.budgetMs === undefined &&
-  !options.checkDeterminism &&
-  !options.runsOnce;
-
-/** Repeats the shortest run that has passed, since one that ends early shows little. With `bail`, the report does not wait for a failed one. */
-async function withShortRunRepeated(
-  results: readonly JobResult[],
-  loaded: Loaded,
-  options: SweepOptions,
-  pool: JobRunner,
-): Promise<readonly JobResult[]> {
-  const whole = results
-    .filter(({ outcome }) => !outcome.isAborted && !outcome.isCutShort && !hasLostDatabase(outcome.reasons))
-    .sort((left, right) => left.outcome.events - right.outcome.events);
-  const short =
-    whole.find(({ outcome }) => outcome.verdict === 'passed') ?? (options.bail ? undefined : whole[0]);
-  if (short === undefined) return results;
-  const { seed, fingerprint } = short.outcome;
-  const job: Job = { ...jobOf(seed, false, options), type: 'repeat', fingerprint };
-  const { difference } = (await runUntil(options.signal, loaded, job, { ...options, pool }, false)) ?? {};
-  return results.map((result) => (result === short && difference ? { ...result, difference } : result));
-}
-
-/** Returns the results in the order of their seeds, up to the one that ends the sweep. */
-async function runBatches(
-  loaded: Loaded,
-  options: SweepOptions,
-  runner: JobRunner,
-  ending: AbortController,
-): Promise<SweptSeeds> {
-  const workers = options.jobs ?? availableParallelism();
-  const method = methodOf(loaded);
-  const branches = options.branches ? new Branches() : undefined;
-  const spillFile = new SpillFile();
-  const results: JobResult[] = [];
-  const outcomes: Outcome[] = [];
-  for (const { seeds, isLast } of batchesOf(loaded, options, outcomes, branches)) {
+  async run({ seeds, isLast }: SeedBatch, outcomes: readonly Outcome[]) {
+    const [loaded, options, ending, { branches }] = [this.#loaded, this.#options, this.#ending, this];
+    const [method, workers] = [methodOf(loaded), options.jobs ?? availableParallelism()];
+    const resultOf = (_: Loaded, job: Job) =>
+      job.type === 'run' && !job.twice ? this.#replayed.get(job.seed) : undefined;
     // The first ordinary run is repeated, unless a short one will be.
     const isOrdinary = (seed: string) => !method.isShare(seed);
     const first =
@@ -233,7 +166,7 @@ async function runBatches(
     const freeMs = Array.from({ length: workers }, () => performance.now());
     let last = Number.POSITIVE_INFINITY;
     const failures = new FailuresInOrder(seeds.map(isOrdinary));
-    const how = await runner.run(loaded, {
+    const how = await withKnownResults(this.#runner, { resultOf }).run(loaded, {
       jobs: seeds.map((seed, place) =>
         isOrdinary(seed)
           ? jobOf(seed, place === first, options)
@@ -253,7 +186,7 @@ async function runBatches(
         if (branches !== undefined) observed[place] = result.outcome;
         const outcome = withPlaces(branches ? withoutObserved(result.outcome) : result.outcome, loaded);
         const { filesRead: _, filesByRun: __, ...kept } = result;
-        batch[place] = { ...kept, outcome: spillFile.add(outcome) };
+        batch[place] = { ...kept, outcome: this.#spillFile.add(outcome) };
         options.onOutcome?.(outcome);
         for (const failure of failures.after(place, outcome)) options.onFailure?.(failure);
         if (isLast(outcome)) last = Math.min(last, place);
@@ -271,21 +204,53 @@ async function runBatches(
       signal: ending.signal,
       watchdogMs: options.watchdogMs,
     });
-    for (const result of batch.slice(0, last + 1).filter((known) => known !== undefined)) {
-      results.push(result);
-      outcomes.push(result.outcome);
-    }
-    if (last < seeds.length) break;
+    const runs = batch.slice(0, last + 1).filter((known) => known !== undefined);
+    if (last < seeds.length) return { runs, isOver: true };
     if (how === 'aborted' || ending.signal.aborted) {
       const place = batch.indexOf(undefined);
       const wallMs = Math.round(performance.now() - (freeMs[place] ?? Number.POSITIVE_INFINITY));
-      const isOverlong = isOverlongRun(wallMs, outcomes) && isOrdinary(seeds[place]!);
-      return { results, ...(isOverlong && { abandoned: { seed: seeds[place]!, wallMs } }) };
+      const finished = [...outcomes, ...runs.map(({ outcome }) => outcome)];
+      if (isOverlongRun(wallMs, finished) && isOrdinary(seeds[place]!))
+        this.abandoned = { seed: seeds[place]!, wallMs };
+      return { runs, isOver: true };
     }
     for (const outcome of observed) branches?.add(outcome);
+    return { runs, isOver: false };
   }
-  return { results };
+
+  /** Repeats the shortest run that has passed, since one that ends early shows little. With `bail`, the report does not wait for a failed one. */
+  async withRepetition(results: readonly JobResult[]): Promise<readonly JobResult[]> {
+    const options = this.#options;
+    if (!repeatsShortRun(this.#loaded, options)) return results;
+    const whole = results
+      .filter(({ outcome }) => !outcome.isAborted && !outcome.isCutShort && !hasLostDatabase(outcome.reasons))
+      .sort((left, right) => left.outcome.events - right.outcome.events);
+    const short =
+      whole.find(({ outcome }) => outcome.verdict === 'passed') ?? (options.bail ? undefined : whole[0]);
+    if (short === undefined) return results;
+    const { seed, fingerprint } = short.outcome;
+    const job: Job = { ...jobOf(seed, false, options), type: 'repeat', fingerprint };
+    const { difference } = (await this.#perform(job, options.signal)) ?? {};
+    return results.map((result) => (result === short && difference ? { ...result, difference } : result));
+  }
+
+  #perform(job: Job, signal: AbortSignal | undefined): Promise<JobResult | undefined> {
+    return runUntil(signal, this.#loaded, job, { ...this.#options, pool: this.#runner }, false);
+  }
 }
+
+/**
+ * Whether determinism is checked at the end, when it is known which run is short. The first seeds of executables are among the longest.
+ * A sweep with a budget has no time left at its end.
+ */
+const repeatsShortRun = (loaded: Loaded, options: SweepOptions): boolean =>
+  loaded.catalogue.hasExecutables === true &&
+  !loaded.isRealTime &&
+  methodOf(loaded).plan === undefined &&
+  options.seeds.length > 1 &&
+  options.budgetMs === undefined &&
+  !options.checkDeterminism &&
+  !options.runsOnce;
 
 /** A run of a few seconds is never remarkable, since it may include the start of a worker. */
 const overlongMsMin = 8000;
@@ -293,7 +258,7 @@ const overlongMsMin = 8000;
 const isOverlongRun = (wallMs: number, finished: readonly Outcome[]): boolean =>
   wallMs > Math.max(overlongMsMin, 10 * median(finished.map((outcome) => outcome.wallMs)));
 
-function jobOf(seed: string, isFirst: boolean, options: JobOptions): RunJob {
+export function jobOf(seed: string, isFirst: boolean, options: JobOptions): RunJob {
   const settings: RunSettings | undefined = options.branches
     ? { ...options.settings, observe: 'near-misses' }
     : options.settings;
@@ -312,7 +277,7 @@ function jobOf(seed: string, isFirst: boolean, options: JobOptions): RunJob {
 const withoutObserved = ({ observed: _, ...rest }: Outcome): Outcome => rest;
 
 /** Adds the file and line to the reasons of an outcome. Runs know the entries of a scenario, but not its file. */
-function withPlaces(outcome: Outcome, { locate }: Loaded): Outcome {
+export function withPlaces(outcome: Outcome, { locate }: Loaded): Outcome {
   if (locate === undefined || outcome.reasons.length === 0) return outcome;
   const reasons = outcome.reasons.map((reason) => {
     if (reason.type !== 'check' || reason.path === undefined) return reason;

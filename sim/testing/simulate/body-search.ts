@@ -1,9 +1,8 @@
 /** Searches a test whose body makes the calls. Faults are aimed at its steps, and shrink together with its values. */
 
 import type { Host, HostId } from '../../../protocols/host.ts';
-import { reasonText } from '../../../reports/index.ts';
 import { propertiesOf } from '../../check/plain.ts';
-import { buildFinding, type Finding, judgeSweep, type Outcome, type TraceEvent } from '../../engine/index.ts';
+import { buildFinding, type Finding, type Outcome, type TraceEvent } from '../../engine/index.ts';
 import type { Driver } from '../../engine/run/driver.ts';
 import { runOnce } from '../../engine/run/run.ts';
 import { plainSeed } from '../../engine/run/strategy.ts';
@@ -23,7 +22,7 @@ import type { FaultName } from './options.ts';
 import type { Runner } from './runner.ts';
 import { RunningBody } from './running-body.ts';
 import { type ClientHost, ScenarioClients } from './scenario-clients.ts';
-import { crashesIn, type Search, type ShrinkControl, type TestRun } from './search.ts';
+import type { Search, ShrinkControl, TestRun } from './search.ts';
 import type { Sim } from './types.ts';
 
 type BodyRun = TestRun<StepPlan>;
@@ -41,9 +40,6 @@ const processEventCost = 20;
 const [shiftsMax, otherSeeds] = [3, 2];
 /** The counterexample of an error begins from this many of the last calls, since the error does not say which of them matter. */
 const callsMax = 5;
-
-/** If more of the runs end at a crash, too few are left that show what happens after one. */
-const cutShortShareMax = 2 / 3;
 
 export class BodySearch implements Search<StepPlan> {
   readonly #loaded: Loaded;
@@ -67,10 +63,11 @@ export class BodySearch implements Search<StepPlan> {
   async #run(testCase: TestCase<StepPlan>, record: 'full' | undefined, isMinimal: boolean): Promise<BodyRun> {
     const { scenario, catalogue } = this.#loaded;
     const parts: Parts = { draws: new Draws(testCase.drawn) };
-    const outcome = await this.#runner.run(testCase.seed, async (pump, hooks) => {
+    const found = await this.#runner.run(testCase.seed, async (pump, hooks) => {
       const options = { ...hooks, driver: this.#driverFor(testCase, parts), ...(record && { record }) };
       return (await runOnce(scenario, plainSeed(testCase.seed), catalogue, pump, options)).outcome;
     });
+    const outcome = this.#runner.focused(found);
     const { draws, faults, body } = parts;
     const needed = isMinimal ? (faults?.injected ?? []).filter(({ started }) => started.tookEffect()) : [];
     // A run that has passed must not keep its world alive.
@@ -81,7 +78,7 @@ export class BodySearch implements Search<StepPlan> {
       hasFailed: outcome.verdict === 'failed' && !hasOnlyWarnings(scenario, outcome),
       isCutShort: body?.isCutShort === true,
       isStuck: outcome.violations[0]?.check === testCheck && body?.isFinished === false,
-      hadFaults: (faults?.plan.faults.length ?? 0) > 0,
+      lacksFaults: scenario.nemesis !== undefined && !faults?.plan.faults.length,
       usage: body?.usage,
       draws,
       thrown: body?.thrown,
@@ -183,28 +180,6 @@ export class BodySearch implements Search<StepPlan> {
 
   isDisarmed(saved: TestCase<StepPlan>, { testCase }: BodyRun): boolean {
     return (testCase.plan?.faults.length ?? 0) < (saved.plan?.faults.length ?? 0);
-  }
-
-  whyInconclusive(runs: readonly BodyRun[]): string[] {
-    const crashes = crashesIn(runs);
-    const hasKill = ({ outcome }: BodyRun) => (outcome.faults.kill ?? 0) > 0;
-    const hasNoOtherKill = crashes.length > 0 && runs.every((run) => run.isCutShort || !hasKill(run));
-    if (crashes.length > cutShortShareMax * runs.length || hasNoOtherKill) {
-      const { message } = crashes[0]!;
-      return [
-        `${crashes.length} of ${runs.length} runs ended at a crash, before their last assertion (${message})`,
-        'catch the error Crashed where the test makes that call',
-      ];
-    }
-    // That no fault had an effect is reported with other advice.
-    const { nemesis: _, ...scenario } = this.#loaded.scenario;
-    const outcomes = runs.filter(({ isCutShort }) => !isCutShort).map(({ outcome }) => outcome);
-    if (outcomes.length === 0) return ['fc.pre has discarded every run'];
-    return judgeSweep({ ...this.#loaded, scenario }, outcomes).reasons.map(reasonText);
-  }
-
-  lacksEvidence(runs: readonly BodyRun[]): boolean {
-    return runs.some(({ isCutShort }) => isCutShort) && this.whyInconclusive(runs).length > 0;
   }
 
   /**

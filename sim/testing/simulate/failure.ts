@@ -1,7 +1,14 @@
 /** The errors with which a test fails. */
+
 import { isRefused, isTimedOut } from '../../../protocols/host.ts';
-import { type SuggestedCommand, sweepFailureText, testFailureText } from '../../../reports/index.ts';
-import type { Outcome } from '../../engine/index.ts';
+import {
+  type Result,
+  reasonText,
+  type SuggestedCommand,
+  sweepFailureText,
+  testFailureText,
+} from '../../../reports/index.ts';
+import type { Outcome, SweepReason } from '../../engine/index.ts';
 import { testHostId } from '../../engine/scenario/hosts.ts';
 import { locationText } from '../../engine/source-location.ts';
 import { testCheck } from '../../engine/verdict/results.ts';
@@ -10,13 +17,15 @@ import { masked } from '../../programs/secrets/secrets.ts';
 import { errorLike, SimulationError } from '../check.ts';
 import { testCommand } from '../commands.ts';
 import type { TestLocation } from '../location.ts';
+import { differenceLines } from '../warnings.ts';
+import { discardedMax } from './property.ts';
 import type { TestRun } from './search.ts';
 
 const name = 'simulate';
 
 /** How a failure was found, and where it is kept. */
 export interface FailureOrigin {
-  /** The seed that has failed first. ShrinkControl may have gone on with another one. */
+  /** The seed that has failed first. Shrinking may have gone on with another one. */
   readonly seed: string;
   readonly notes: readonly string[];
   readonly savedIn?: string | undefined;
@@ -84,3 +93,36 @@ export const inconclusiveError = (
   inconclusiveReasons: readonly string[],
 ): SimulationError =>
   new SimulationError(sweepFailureText(name, 'inconclusive', inconclusiveReasons, []), { frames });
+
+export const outsideState =
+  'look for state that outlives a run, such as a variable or a queue in a module, and load that module with m.load';
+
+/** For a result that is neither a pass nor a failure. */
+export function unprovenError(
+  location: TestLocation,
+  { sweep, nondeterministic: [differing] }: Result,
+): SimulationError {
+  if (differing !== undefined)
+    return inconclusiveError(location, [...differenceLines(differing), outsideState]);
+  const lines = sweep.reasons.flatMap(linesOf);
+  // Only a property gives up on runs that pass together.
+  return inconclusiveError(
+    location,
+    lines.length > 0
+      ? lines
+      : [`${discardedMax} runs in a row had no fault with an effect, or ended at a crash`],
+  );
+}
+
+function linesOf(reason: SweepReason): string[] {
+  if (reason.type === 'idle-nemesis')
+    return [
+      'the test asks for faults, but none had an effect in any run',
+      'faults only hit what sim.machines or a scenario has started, and the messages in between; to ask for none, pass faults: []',
+    ];
+  const hasCrashed = reason.type === 'cut-short' && reason.crashed > 0;
+  return [
+    reasonText(reason),
+    ...(hasCrashed ? ['catch the error Crashed where the test makes that call'] : []),
+  ];
+}

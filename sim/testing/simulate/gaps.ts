@@ -1,8 +1,50 @@
-/** What a test that has passed was probably meant to cover, but has not. Each text follows the name of the test. */
-import type { Scenario } from '../../engine/index.ts';
+/** What a test was probably meant to cover, but has not. That keeps it from passing, or is a warning, which follows the name of the test. */
+import { distinctBy } from '../../check/collections.ts';
+import type { Outcome, Scenario, SweepReason } from '../../engine/index.ts';
+import type { Searchable } from '../../engine/search/method.ts';
+import { unexercised } from '../../engine/search/unproven.ts';
+import type { Evidence } from '../cases.ts';
 import { crashesIn, type TestRun } from './search.ts';
 
 type Runs = readonly TestRun<unknown>[];
+
+/** If more of the runs end at a crash, too few are left that show what happens after one. */
+const cutShortShareMax = 2 / 3;
+
+/** A run that has ended before its body has does not count. Nor do the faults that the body has injected itself. */
+export function evidenceIn(searched: Searchable, runs: Runs): Evidence {
+  const { nemesis } = searched.scenario;
+  const whole = runs.filter(({ isCutShort, hasFailed }) => hasFailed || !isCutShort);
+  const outcomes = whole.map(({ outcome }) => outcome);
+  const crashes = crashesIn(runs.filter(({ isCutShort }) => isCutShort));
+  const hasNoOtherKill = crashes.length > 0 && outcomes.every(({ faults }) => !faults.kill);
+  const [seeds, mayGrow] = [runs.length, nemesis !== undefined || whole.length < runs.length];
+  if (whole.length === 0 || crashes.length > cutShortShareMax * seeds || hasNoOtherKill) {
+    const crashed = { crashed: crashes.length, ...(crashes[0] && { message: crashes[0].message }) };
+    return { outcomes, doubts: [{ type: 'cut-short', seeds, ...crashed }], mayGrow };
+  }
+  if (nemesis === undefined) return { outcomes, doubts: [], mayGrow };
+  const kinds = distinctBy(nemesis.faults.map(({ kind }) => kind));
+  const idle: SweepReason[] = whole.some(({ lacksFaults }) => !lacksFaults)
+    ? []
+    : [{ type: 'idle-nemesis', kinds, seeds }];
+  return { outcomes, doubts: [...neverSucceeding(searched, outcomes), ...idle], mayGrow };
+}
+
+/**
+ * A body may well expect a call to fail. But one that leaves its calls to checks, under random faults, catches their errors. Those checks
+ * then pass although nothing has worked.
+ */
+function neverSucceeding({ scenario, catalogue }: Searchable, outcomes: readonly Outcome[]): SweepReason[] {
+  if (
+    scenario.atLeast.operations > 0 ||
+    !scenario.checks.some(({ name }) => 'fits' in catalogue.checks.get(name)!)
+  )
+    return [];
+  return (unexercised(outcomes) ?? []).filter(
+    (reason) => reason.type === 'never-succeeded' && !reason.isAfterFaults,
+  );
+}
 
 /**
  * Guesses from its source whether a function only looks up a value, as `() => map.get(key)` and `() => node.leader` do. At run time, its

@@ -1,8 +1,10 @@
 /** Performs the runs of a test in the calling thread, with the platform that objects expect. */
+
 import { dirname, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import type { Outcome, RunOptions } from '../../engine/index.ts';
 import type { Pump } from '../../engine/kernel/loop.ts';
+import { focusedOn } from '../../engine/run/judging/causes.ts';
 import { ObjectPlatform } from '../../programs/objects/platform/platform.ts';
 import { LoopError } from '../../sandbox/guards/endless-loop.ts';
 import { installWrappers, originalOf, unguarded } from '../../sandbox/guards/guards.ts';
@@ -11,6 +13,8 @@ import { unsupported } from '../../sandbox/guards/unsupported.ts';
 import { withGuards } from '../../sandbox/harness/guarded.ts';
 import { watchLoading } from '../../sandbox/harness/this-thread.ts';
 import type { LoadedModule } from '../../sandbox/modules/modules.ts';
+import type { AcceptedFindings } from '../../sweep/findings/accepted-findings.ts';
+import { untoleratedIn } from '../../sweep/findings/identity.ts';
 import type { Loaded } from '../../sweep/load/load.ts';
 import { abortedOutcome } from '../../sweep/runner/aborted.ts';
 import { type CurrentTest, vitestWorker } from '../current-test.ts';
@@ -36,11 +40,17 @@ export class Runner {
   isRunning = false;
   readonly #location: TestLocation;
   readonly #loaded: Loaded;
+  readonly #acceptedFindings: AcceptedFindings;
   readonly #modules = new Map<string, LoadedModule>();
   #restarts = 0;
 
-  constructor(test: CurrentTest, location: TestLocation, loaded: Loaded) {
-    [this.test, this.#location, this.#loaded] = [test, location, loaded];
+  constructor(test: CurrentTest, location: TestLocation, loaded: Loaded, acceptedFindings: AcceptedFindings) {
+    [this.test, this.#location, this.#loaded, this.#acceptedFindings] = [
+      test,
+      location,
+      loaded,
+      acceptedFindings,
+    ];
   }
 
   /**
@@ -76,6 +86,11 @@ export class Runner {
     const outcome = lastRun.then(run);
     lastRun = outcome.catch(() => {});
     return outcome;
+  }
+
+  /** Puts a violation that fails the test before warnings and accepted ones. */
+  focused(outcome: Outcome): Outcome {
+    return focusedOn(outcome, untoleratedIn(this.#loaded, outcome, this.#acceptedFindings)[0]);
   }
 
   /** Nothing is printed during the task. */

@@ -23,8 +23,8 @@ export interface TestRun<Plan> {
   readonly isCutShort: boolean;
   /** Whether it has failed because the body never ended. */
   readonly isStuck: boolean;
-  /** Whether a random fault has had an effect. */
-  readonly hadFaults: boolean;
+  /** Whether the test asks for random faults, and none has had an effect. */
+  readonly lacksFaults: boolean;
   /** Undefined if the body never began. */
   readonly usage: BodyUsage | undefined;
   readonly draws: Draws;
@@ -53,10 +53,6 @@ export interface Search<Plan> {
   variantsOf(testCase: TestCase<Plan>): TestCase<Plan>[];
   /** Whether some faults of a saved failure had no effect when it was run again. */
   isDisarmed(saved: TestCase<Plan>, run: TestRun<Plan>): boolean;
-  /** Why runs without a failure do not amount to a pass. Empty if they do. */
-  whyInconclusive(runs: readonly TestRun<Plan>[]): string[];
-  /** Whether further seeds may remove those reasons. */
-  lacksEvidence(runs: readonly TestRun<Plan>[]): boolean;
 }
 
 export const caseOf = <Plan>(seed: string): TestCase<Plan> => ({
@@ -69,7 +65,5 @@ export const crashesIn = (runs: readonly TestRun<unknown>[]): Crashed[] =>
   runs.flatMap(({ thrown }) => (thrown?.error instanceof Crashed ? thrown.error : []));
 
 /** Whether a run is inconclusive for a reason that other seeds will not cure. */
-export const isHopeless = ({
-  outcome: { unsupported, nondeterminismSource, reasons },
-}: TestRun<unknown>): boolean =>
+export const isHopeless = ({ unsupported, nondeterminismSource, reasons }: Outcome): boolean =>
   (unsupported ?? nondeterminismSource) !== undefined || reasons.some(({ type }) => type === 'set-up');

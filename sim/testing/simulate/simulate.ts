@@ -1,7 +1,10 @@
 /** What a call of `simulate` does. **Read this file first.** */
+
 import { currentHeartbeat } from '../../sandbox/guards/pump.ts';
+import { loadAcceptedFindings } from '../../sweep/load/accepted-findings.ts';
 import { type CurrentTest, currentTest, mustBeAwaited } from '../current-test.ts';
 import { warnOnce } from '../exits.ts';
+import { asScenarioError } from '../input.ts';
 import type { TestCall } from '../location.ts';
 import { identityOf, SavedFailures } from '../saved-failures.ts';
 import { seedsFor } from '../seeds.ts';
@@ -28,8 +31,7 @@ export async function simulateAt(location: TestCall, given: readonly unknown[]):
       options as AnyOptions,
       body as (sim: Sim) => unknown,
     );
-    const test = new SimulatedTest(parts);
-    await (property === undefined ? test.run() : test.runIn(property));
+    await new SimulatedTest(parts, property).run();
   });
 }
 
@@ -49,8 +51,9 @@ export async function prepare(
   const options = withKnownSpelling(written);
   checkOptions(options);
   const { seeds, faults = faultsDefault, workload } = options;
-  const loaded = await loadSystem(location, options);
-  const runner = new Runner(test, location, loaded);
+  const loaded = { ...(await loadSystem(location, options)), file: test.file };
+  const acceptedFindings = await loadAcceptedFindings().catch(asScenarioError);
+  const runner = new Runner(test, location, loaded, acceptedFindings);
   const [asBody, { scenario }] = [body as (sim: Sim) => unknown, loaded];
   const search: Search<unknown> =
     workload === undefined
@@ -69,6 +72,7 @@ export async function prepare(
     runner,
     search,
     saved,
+    acceptedFindings,
     seeds: chosen,
     seedsPerCall: typeof seeds === 'number' ? seeds : 1,
     hasDefaultFaults: options.faults === undefined,

@@ -1,16 +1,21 @@
-/** The course of one call of `simulate`: its saved failures, then its seeds, and then either shrinking or the verdict on all runs. */
-import { printableLines, traceLines } from '../../../reports/index.ts';
+/** One call of `simulate`: hands its cases to the loop over seeds, and turns the result into an error or into warnings. */
+import { isNew, printableLines, type Result, traceLines } from '../../../reports/index.ts';
+import type { Difference, Finding, Outcome } from '../../engine/index.ts';
 import { masked } from '../../programs/secrets/secrets.ts';
+import type { AcceptedFindings } from '../../sweep/findings/accepted-findings.ts';
+import { looksTolerated } from '../../sweep/findings/identity.ts';
+import type { Examiner } from '../../sweep/findings/triage.ts';
 import type { Loaded } from '../../sweep/load/load.ts';
 import { discard } from '../calling-property.ts';
+import { type Cases, type Evidence, furtherSeedsMax, mayFailTest, runCases, runWith } from '../cases.ts';
 import { print } from '../exits.ts';
 import type { TestLocation } from '../location.ts';
-import type { SavedFailures, TestCase } from '../saved-failures.ts';
+import type { SavedFailure, SavedFailures, TestCase } from '../saved-failures.ts';
 import { seedInFocus } from '../seeds.ts';
 import { warningsOfPass } from '../warnings.ts';
-import { failureError, inconclusiveError } from './failure.ts';
-import { gapTexts, lastingGapTexts } from './gaps.ts';
-import { discardedMax, type Property } from './property.ts';
+import { failureError, inconclusiveError, outsideState, unprovenError } from './failure.ts';
+import { evidenceIn, gapTexts, lastingGapTexts } from './gaps.ts';
+import type { Property } from './property.ts';
 import type { Runner } from './runner.ts';
 import { caseOf, isHopeless, type Search, type TestRun } from './search.ts';
 
@@ -20,6 +25,7 @@ export interface TestParts<Plan> {
   readonly runner: Runner;
   readonly search: Search<Plan>;
   readonly saved: SavedFailures<Plan>;
+  readonly acceptedFindings: AcceptedFindings;
   readonly seeds: readonly string[];
   /** How many seeds each call of a property runs. */
   readonly seedsPerCall: number;
@@ -29,218 +35,226 @@ export interface TestParts<Plan> {
   warn(text: string): void;
 }
 
-/** A test that shows too little with so many further seeds is taken to be unable to. */
-const furtherSeedsMax = 100;
-/** While fast-check shrinks, each of its values gets this many new seeds. */
-const seedsWhileShrinking = 6;
-/** After this many runs of a property that have passed together, a further one is not worth judging them all again. */
-const settledRuns = 200;
-
-const idleReasons = [
-  'the test asks for faults, but none had an effect in any run',
-  'faults only hit what sim.machines or a scenario has started, and the messages in between; to ask for none, pass faults: []',
-];
-
-export class SimulatedTest<Plan> {
+export class SimulatedTest<Plan> implements Cases<TestCase<Plan>, TestRun<Plan>> {
   readonly #parts: TestParts<Plan>;
+  /** The property of fast-check that has made this call. */
+  readonly #property: Property<Plan> | undefined;
+  /** Whether the test has yet to be tried out, and one of its seeds to be repeated. A property does that in its first call. */
+  readonly #isFirst: boolean;
+  #trial: Promise<void> | undefined;
+  readonly #replayed = new Set<TestRun<Plan>>();
+  /** By the outcome of its finding: what makes the error for a failure that has been examined. */
+  readonly #errors = new Map<Outcome, () => Error>();
 
-  constructor(parts: TestParts<Plan>) {
-    this.#parts = parts;
+  constructor(parts: TestParts<Plan>, property?: Property<Plan>) {
+    [this.#parts, this.#property, this.#isFirst] = [parts, property, !property?.hasBegun];
   }
 
-  /** @throws SimulationError */
-  async run(): Promise<void> {
-    const { search, saved, loaded, location, seeds, hasDefaultFaults, warn } = this.#parts;
-    if (seedInFocus() !== undefined) return this.#runInFocus(seeds[0]!);
-    for (const testCase of saved.read(warn)) {
-      const run = await this.#replay(testCase);
-      if (search.isDisarmed(testCase, run)) warn(saved.disarmedText);
-      const otherValues = saved.otherValuesText(testCase, run.draws.generatedTexts);
-      if (otherValues !== undefined) warn(otherValues);
-    }
-    await this.#tryOut();
-    const runs: TestRun<Plan>[] = [];
-    for (const seed of seeds) runs.push(await this.#try(caseOf(seed), runs[0]));
+  /** @throws SimulationError, or in a property the error that has fast-check discard its values */
+  run(): Promise<void> {
+    const property = this.#property;
+    if (property !== undefined) return property.during(() => this.#runAsCall(property));
+    return seedInFocus() === undefined ? this.#runAll() : this.#runInFocus();
+  }
+
+  async #runAll(): Promise<void> {
+    const { search, saved, loaded, location, seeds, hasDefaultFaults, acceptedFindings, warn } = this.#parts;
     const last = Number.parseInt(seeds.at(-1)!, 10) || 0;
-    for (const seed of search.seedsBetween(last + 1, last + furtherSeedsMax)) {
-      if (!this.#lacksFaults(runs) && !search.lacksEvidence(runs)) break;
-      runs.push(await this.#try(caseOf(seed), runs[0]));
-    }
-    const inconclusiveReasons = this.#whyInconclusive(runs);
-    if (inconclusiveReasons.length > 0) throw inconclusiveError(location, inconclusiveReasons);
-    await this.#compare(runs[0]!);
-    this.#warnOf(gapTexts(loaded.scenario, hasDefaultFaults, runs));
-    for (const text of warningsOfPass(
-      loaded,
-      runs.map(({ outcome }) => outcome),
-    ))
-      warn(text);
+    const forEvidence = search.seedsBetween(last + 1, last + furtherSeedsMax);
+    const { result, runs } = await runCases(this, {
+      saved: saved.read(warn),
+      seeds,
+      forEvidence,
+      acceptedFindings,
+    });
+    const error = this.#failureIn(result, runs) ?? this.#flawIn(result, runs);
+    if (error !== undefined) throw error;
+    if (result.sweep.verdict !== 'passed') throw unprovenError(location, result);
+    this.#warnOf(result, gapTexts(loaded.scenario, hasDefaultFaults, runs));
   }
 
-  /**
-   * One call of a property. It cannot know whether it is the last, so it only counts if all runs so far would pass together.
-   * @throws SimulationError, or the error that has fast-check discard its values
-   */
-  runIn(property: Property<Plan>): Promise<void> {
-    return property.during(() => this.#runIn(property));
-  }
-
-  async #runIn(property: Property<Plan>): Promise<void> {
-    const { search, saved, location, seedsPerCall: count, warn } = this.#parts;
-    if (property.isHopeless) discard();
-    const { failure } = property;
-    if (property.seeds === 0) await this.#tryOut();
-    const known = failure === undefined ? saved.read(warn) : search.variantsOf(failure);
-    const from = property.seeds + 1;
-    property.seeds += failure === undefined ? count : Math.max(count, seedsWhileShrinking);
-    const runs: TestRun<Plan>[] = [];
-    for (const testCase of [...known, ...search.seedsBetween(from, property.seeds).map(caseOf<Plan>)]) {
-      const run = await (failure === undefined
-        ? search.run(testCase)
-        : this.#parts.runner.muted(() => search.run(testCase)));
-      if (run.hasFailed)
-        throw await this.#shrink(
-          run,
-          (smallest) => (property.failure = smallest),
-          known.includes(testCase) || failure !== undefined,
-        );
-      if (isHopeless(run) && failure === undefined) {
-        property.isHopeless = true;
-        throw failureError(location, run, { seed: testCase.seed, notes: [] });
-      }
-      if (!known.includes(testCase)) runs.push(run);
-    }
+  /** A call of a property cannot know whether it is the last, so it only counts if all runs so far would pass together. */
+  async #runAsCall(property: Property<Plan>): Promise<void> {
+    const { search, saved, location, seedsPerCall, acceptedFindings, warn } = this.#parts;
+    const { failure, earlier } = property;
+    const { result, runs } = await runCases(this, {
+      saved: failure === undefined ? saved.read(warn) : search.variantsOf(failure),
+      seeds: search.seedsBetween(...property.takeSeeds(seedsPerCall)),
+      ...{ earlier, acceptedFindings },
+    });
+    const error = this.#failureIn(result, runs);
+    if (error !== undefined) throw error;
     // For fast-check, that is as good as a pass while it shrinks. At any other time, it must not count as one.
     if (failure !== undefined) discard();
-    const isSettled = property.runs.length >= settledRuns && property.discardedInRow === 0;
-    if (!isSettled) property.runs.push(...runs);
-    this.#warnOf(lastingGapTexts(property.runs));
-    const inconclusiveReasons = isSettled ? [] : this.#whyInconclusive(property.runs);
-    const counts = (run: TestRun<Plan>) =>
-      !this.#lacksFaults([run]) && !run.isCutShort && run.outcome.verdict !== 'inconclusive';
-    property.discardedInRow =
-      inconclusiveReasons.length === 0 && runs.some(counts) ? 0 : property.discardedInRow + 1;
-    if (property.discardedInRow === 0) return;
-    if (property.discardedInRow < discardedMax) discard();
-    property.isHopeless = true;
-    throw inconclusiveError(
-      location,
-      inconclusiveReasons.length > 0
-        ? inconclusiveReasons
-        : [`${discardedMax} runs in a row had no fault with an effect, or ended at a crash`],
-    );
+    const flaw = this.#flawIn(result, runs);
+    if (flaw !== undefined) throw property.endedBy(flaw);
+    const fate = property.add(runs, result.sweep.verdict === 'passed');
+    this.#warnOf(fate === 'passed' ? result : undefined, lastingGapTexts(property.runs));
+    if (fate === 'discarded') discard();
+    if (fate === 'hopeless') throw property.endedBy(unprovenError(location, result));
   }
 
-  #warnOf(gaps: readonly string[]): void {
-    const { runner, warn } = this.#parts;
-    for (const gap of gaps) warn(`"${runner.test.name}" ${gap}`);
+  /** Runs the seed in `SKERRY_SEED`, and prints its events. */
+  async #runInFocus(): Promise<void> {
+    const { search, location, loaded, seeds, acceptedFindings } = this.#parts;
+    const seed = seeds[0]!;
+    const run = await search.run(caseOf(seed), 'full');
+    const { outcome } = run;
+    print(printableLines([`seed ${seed}: ${outcome.verdict}`, ...traceLines(masked(outcome))]));
+    if (outcome.verdict === 'inconclusive' || !looksTolerated(loaded, outcome, acceptedFindings))
+      throw failureError(location, run, { seed, notes: [] });
+  }
+
+  /** The error for the failure that ends the test, if there is one. */
+  #failureIn({ sweep, scenario, findings }: Result, runs: readonly TestRun<Plan>[]): Error | undefined {
+    if (sweep.verdict !== 'failed') return undefined;
+    const [error] = findings
+      .filter((finding) => isNew(scenario, finding))
+      .flatMap(({ outcome }) => this.#errors.get(outcome) ?? []);
+    return error?.() ?? this.#errorAsFound(runs.findLast(({ hasFailed }) => hasFailed)!);
+  }
+
+  /** The error for a run that has not been shrunk in this call. */
+  #errorAsFound(run: TestRun<Plan>): Error {
+    const { location, saved } = this.#parts;
+    const origin = this.#isOnlyRun(run)
+      ? { savedIn: saved.file, notes: ['this failure was saved earlier, and was the only run'] }
+      : { notes: [] };
+    return failureError(location, run, { seed: run.testCase.seed, ...origin });
+  }
+
+  /** A saved failure is reported as it is, so that a debugger stops in it. In a property it has new values, and is shrunk again. */
+  #isOnlyRun(run: TestRun<Plan>): boolean {
+    return this.#property === undefined && this.#replayed.has(run);
+  }
+
+  /** The error for runs that no further ones can make up for: the simulator has refused one, or one has not repeated. */
+  #flawIn(result: Result, runs: readonly TestRun<Plan>[]): Error | undefined {
+    const { location } = this.#parts;
+    const run = runs.find(({ outcome }) => isHopeless(outcome));
+    if (run !== undefined) return this.#errorAsFound(run);
+    return result.nondeterministic.length > 0 ? unprovenError(location, result) : undefined;
+  }
+
+  #warnOf(pass: Result | undefined, gaps: readonly string[]): void {
+    const { runner, loaded, warn } = this.#parts;
+    const name = `"${runner.test.name}"`;
+    for (const gap of gaps) warn(`${name} ${gap}`);
+    for (const text of pass ? warningsOfPass(name, loaded, pass) : [])
+      if (this.#property?.hasTold(text) !== true) warn(text);
+  }
+
+  async replay(testCase: TestCase<Plan>): Promise<TestRun<Plan>> {
+    const { search, saved, warn } = this.#parts;
+    // A property has other values in each call, so it cannot expect the run that it has saved.
+    const run = await (this.#property ? this.#run(testCase) : search.run(testCase, 'full'));
+    this.#replayed.add(run);
+    if (this.#property === undefined && !run.hasFailed)
+      for (const text of saved.doubtsAbout(
+        testCase as SavedFailure<Plan>,
+        run.draws,
+        search.isDisarmed(testCase, run),
+      ))
+        warn(text);
+    return run;
+  }
+
+  async *runsOf(seed: string): AsyncGenerator<TestRun<Plan>> {
+    if (this.#isFirst) this.#trial ??= this.#tryOut();
+    await this.#trial;
+    yield this.#run(caseOf(seed));
   }
 
   async #tryOut(): Promise<void> {
     const run = await this.#parts.search.tryOut?.();
-    if (run !== undefined && isHopeless(run))
-      throw failureError(this.#parts.location, run, { seed: '1', notes: [] });
+    if (run !== undefined && isHopeless(run.outcome)) throw this.#errorAsFound(run);
   }
 
-  #lacksFaults(runs: readonly TestRun<Plan>[]): boolean {
-    return (
-      this.#parts.loaded.scenario.nemesis !== undefined &&
-      !runs.some(({ hadFaults, isCutShort }) => hadFaults && !isCutShort)
+  /** Only the first run of a case prints anything, and none does while fast-check shrinks. */
+  #run(testCase: TestCase<Plan>, isMuted = this.#property?.failure !== undefined): Promise<TestRun<Plan>> {
+    const { search, runner } = this.#parts;
+    return isMuted ? runner.muted(() => search.run(testCase)) : search.run(testCase);
+  }
+
+  isHopeless = isHopeless;
+
+  /** The first run may have filled a cache in a module, so only a difference between two further ones counts. */
+  async differenceOf({ testCase, outcome }: TestRun<Plan>): Promise<Difference | undefined> {
+    if (!this.#isFirst) return undefined;
+    const again = async () => (await this.#run(caseOf(testCase.seed), true)).outcome.fingerprint;
+    const second = await again();
+    const third = second === outcome.fingerprint ? second : await again();
+    return second === third ? undefined : { fingerprints: [second, third] };
+  }
+
+  subjectOf(): Loaded {
+    return this.#parts.loaded;
+  }
+
+  evidenceIn(runs: readonly TestRun<Plan>[]): Evidence {
+    return evidenceIn(this.#parts.loaded, runs);
+  }
+
+  examinerOf(runs: readonly TestRun<Plan>[]): Examiner {
+    const { loaded, runner, acceptedFindings } = this.#parts;
+    return {
+      // A run that hangs would take seconds each time. The error of a test only tells of the first violation of a run.
+      isWorthShrinking: (outcome) =>
+        !outcome.isAborted &&
+        outcome.violations[0] === runWith(runs, outcome).outcome.violations[0] &&
+        mayFailTest(loaded, outcome, acceptedFindings),
+      examine: async (outcome, shrinks) =>
+        shrinks ? this.#examine(runWith(runs, outcome), runs[0]!) : { outcome },
+      // A failure is saved while it is shrunk, since the test may time out at any moment.
+      save: async () => ({ replay: '' }),
+      commandFor: () => '',
+      mayGoOn: () => !runner.test.isLate(),
+    };
+  }
+
+  /** @param first the test's first run. If that has passed but fails now, a failure says nothing about the seed that has met it */
+  async #examine(failed: TestRun<Plan>, first: TestRun<Plan>): Promise<Finding> {
+    if (this.#isOnlyRun(failed)) return this.#noted(failed.explain(), () => this.#errorAsFound(failed));
+    const again =
+      this.#property || first.hasFailed ? undefined : await this.#run(caseOf(first.testCase.seed), true);
+    if (!again?.hasFailed) return this.#shrink(failed);
+    const reason = `seed ${again.testCase.seed} passed at first, but now fails: ${again.outcome.violations[0]!.message}`;
+    return this.#noted({ outcome: failed.outcome }, () =>
+      inconclusiveError(this.#parts.location, [reason, outsideState]),
     );
   }
 
-  #whyInconclusive(runs: readonly TestRun<Plan>[]): string[] {
-    const inconclusiveReasons = this.#parts.search.whyInconclusive(runs);
-    return inconclusiveReasons.length === 0 && this.#lacksFaults(runs) ? idleReasons : inconclusiveReasons;
-  }
-
-  /**
-   * Returns a run that has neither failed nor been refused.
-   * @param passed an earlier run. If it fails now, a failure says nothing about the seed that has met it
-   */
-  async #try(testCase: TestCase<Plan>, passed: TestRun<Plan> | undefined): Promise<TestRun<Plan>> {
-    const { search, runner, location } = this.#parts;
-    const run = await search.run(testCase);
-    if (run.hasFailed && passed !== undefined) {
-      const { seed } = passed.testCase;
-      const again = await runner.muted(() => search.run(caseOf(seed)));
-      if (again.hasFailed)
-        throw inconclusiveError(location, [
-          `seed ${seed} passed at first, but now fails: ${again.outcome.violations[0]!.message}`,
-          outsideState,
-        ]);
-    }
-    if (run.hasFailed) throw await this.#shrink(run);
-    if (isHopeless(run)) throw failureError(location, run, { seed: testCase.seed, notes: [] });
-    return run;
-  }
-
-  async #replay(testCase: TestCase<Plan>): Promise<TestRun<Plan>> {
-    const { search, saved, location } = this.#parts;
-    const run = await search.run(testCase, 'full');
-    if (!run.hasFailed) return run;
-    throw failureError(location, run, {
-      seed: testCase.seed,
-      savedIn: saved.file,
-      notes: ['this failure was saved earlier, and was the only run'],
-    });
-  }
-
-  /** Runs the seed in `SKERRY_SEED`, and prints its events. */
-  async #runInFocus(seed: string): Promise<void> {
-    const { search, location } = this.#parts;
-    const run = await search.run(caseOf(seed), 'full');
-    print(printableLines([`seed ${seed}: ${run.outcome.verdict}`, ...traceLines(masked(run.outcome))]));
-    if (run.hasFailed || run.outcome.verdict === 'inconclusive')
-      throw failureError(location, run, { seed, notes: [] });
-  }
-
-  /** The first run may have filled a cache in a module, so only a difference between two further ones counts. */
-  async #compare(first: TestRun<Plan>): Promise<void> {
-    const { search, runner, warn } = this.#parts;
-    const again = async () =>
-      (await runner.muted(() => search.run(caseOf(first.testCase.seed)))).outcome.fingerprint;
-    const second = await again();
-    if (second !== first.outcome.fingerprint && second !== (await again()))
-      warn(
-        `two runs of one seed of "${runner.test.name}" differed, so a failure might not repeat; ${outsideState}`,
-      );
-  }
-
-  /**
-   * Saves a failure, shrinks it, and returns the error that reports it.
-   * @param replacesSaved whether it takes the place of the latest saved failure
-   */
-  async #shrink(
-    failed: TestRun<Plan>,
-    onShrunk?: (testCase: TestCase<Plan>) => void,
-    replacesSaved = false,
-  ): Promise<Error> {
-    const { search, saved, runner, location } = this.#parts;
+  /** Saves a failure, and then each smaller one. One that looks accepted is only saved if it turns out to be another bug. */
+  async #shrink(failed: TestRun<Plan>): Promise<Finding> {
+    const { search, saved, runner, location, loaded, acceptedFindings } = this.#parts;
+    const replacesSaved = this.#replayed.has(failed) || this.#property?.failure !== undefined;
     const save = ({ testCase, draws, outcome }: Pick<TestRun<Plan>, 'testCase' | 'draws' | 'outcome'>) =>
       saved.save(testCase, draws.generatedTexts, outcome.violations[0]!.message, replacesSaved);
-    const { seed } = failed.testCase;
-    // A run that hangs would take seconds each time.
-    if (failed.outcome.isAborted) return failureError(location, failed, { seed, notes: [] });
-    save(failed);
+    const isKnown = ({ outcome }: TestRun<Plan>) => looksTolerated(loaded, outcome, acceptedFindings);
+    const onGain = isKnown(failed) ? () => {} : save;
+    onGain(failed);
     let isLate = false;
     const isStopped = () => (isLate ||= runner.test.isLate());
-    const smallest = await runner.muted(() => search.shrink(failed, { isStopped, onGain: save }));
-    const shown = smallest.hasFailed ? smallest : failed;
-    save(shown);
-    onShrunk?.(shown.testCase);
-    const notes = [
-      ...(smallest.hasFailed ? [] : [`it did not fail when it was run again; ${outsideState}`]),
-      ...(isLate ? ['shrinking has stopped early, because the test was about to time out'] : []),
-      ...(saved.problem === undefined ? [] : [saved.problem]),
-    ];
-    return failureError(location, shown, {
-      seed,
-      notes,
-      savedIn: saved.problem === undefined ? saved.file : undefined,
+    const smallest = await runner.muted(() => search.shrink(failed, { isStopped, onGain }));
+    // Another seed may have led from a new bug to an accepted one.
+    const shown = smallest.hasFailed && (isKnown(failed) || !isKnown(smallest)) ? smallest : failed;
+    const finding = shown === smallest ? shown.explain() : { outcome: failed.outcome };
+    const repeated = smallest.hasFailed ? {} : { repeatedAs: smallest.outcome.fingerprint };
+    return this.#noted({ ...finding, ...repeated }, () => {
+      save(shown);
+      if (this.#property) this.#property.failure = shown.testCase;
+      const notes = [
+        ...(smallest.hasFailed ? [] : [`it did not fail when it was run again; ${outsideState}`]),
+        ...(isLate ? ['shrinking has stopped early, because the test was about to time out'] : []),
+        ...(saved.problem === undefined ? [] : [saved.problem]),
+      ];
+      const savedIn = saved.problem === undefined ? saved.file : undefined;
+      return failureError(location, shown, { seed: failed.testCase.seed, notes, savedIn });
     });
   }
-}
 
-const outsideState =
-  'look for state that outlives a run, such as a variable or a queue in a module, and load that module with m.load';
+  #noted(finding: Finding, error: () => Error): Finding {
+    this.#errors.set(finding.outcome, error);
+    return finding;
+  }
+}

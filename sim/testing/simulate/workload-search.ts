@@ -1,10 +1,8 @@
 /** Searches a test whose body only starts the machines. A contract's workload then calls them, and the search is that of any scenario. */
 
-import { reasonText } from '../../../reports/index.ts';
 import {
   buildFinding,
   type Finding,
-  judgeSweep,
   type Outcome,
   type RunOptions,
   type Scenario,
@@ -19,7 +17,7 @@ import { measureSystem } from '../../engine/search/profile/measure.ts';
 import { partsFor } from '../../engine/search/profile/needs.ts';
 import { asShrunk } from '../../engine/search/shrink/shrunk.ts';
 import { simulate } from '../../engine/search/simulate.ts';
-import { hasOnlyWarnings, lacksEvidence } from '../../engine/search/sweep.ts';
+import { hasOnlyWarnings } from '../../engine/search/sweep.ts';
 import { hadFaults } from '../../engine/search/unproven.ts';
 import { exporterOf, homesOf, lackOfMember, type Offer, offersIn } from '../../programs/objects/exporters.ts';
 import type { ObjectMachine, RunningObject } from '../../programs/objects/running-object.ts';
@@ -117,16 +115,6 @@ export class WorkloadSearch implements Search<Scenario> {
     return plan !== undefined && plan.faults.length > 0 && !hadFaults(outcome);
   }
 
-  whyInconclusive(runs: readonly WorkloadRun[]): string[] {
-    // That no fault had an effect is reported with other advice.
-    const { reasons } = judgeSweep(this.#loaded, outcomesOf(runs));
-    return reasons.filter(({ type }) => type !== 'idle-nemesis').map(reasonText);
-  }
-
-  lacksEvidence(runs: readonly WorkloadRun[]): boolean {
-    return lacksEvidence(this.#loaded, outcomesOf(runs));
-  }
-
   async #run(testCase: TestCase<Scenario>, controls: RunOptions, shrunk?: Shrunk): Promise<WorkloadRun> {
     const { seed, drawn, plan: scenario = this.#loaded.scenario } = testCase;
     const parts: Parts = { draws: new Draws(drawn) };
@@ -142,7 +130,7 @@ export class WorkloadSearch implements Search<Scenario> {
       hasFailed,
       isCutShort: false,
       isStuck: false,
-      hadFaults: hadFaults(outcome),
+      lacksFaults: scenario.nemesis !== undefined && !hadFaults(outcome),
       usage: body?.usage,
       draws,
       thrown: body?.thrown,
@@ -163,9 +151,10 @@ export class WorkloadSearch implements Search<Scenario> {
       this.#profile = measured;
     }
     const profile = isTested ? this.#profile : undefined;
-    return this.#runner.run(seed, (pump, hooks) =>
+    const outcome = await this.#runner.run(seed, (pump, hooks) =>
       simulate(scenario, seed, catalogue, pump, { ...hooks, ...options, profile }),
     );
+    return this.#runner.focused(outcome);
   }
 
   /** @param parts is filled in by each world. The seed's own comes last, after those that measure the system */
@@ -213,5 +202,3 @@ export class WorkloadSearch implements Search<Scenario> {
     return workload.type === 'cache' || checks.some(({ name }) => sessionChecks.includes(name));
   }
 }
-
-const outcomesOf = (runs: readonly WorkloadRun[]): Outcome[] => runs.map(({ outcome }) => outcome);

@@ -320,9 +320,10 @@ describe('state that outlives a run', () => {
     const pool: number[] = [];
     const nextId = () => pool.pop() ?? pool[pool.push(...crypto.getRandomValues(new Uint32Array(16))) - 1];
     await lab.simulate(calm, async (sim) => {
-      const [node] = await sim.machines('n', 2, (m) => ({
-        tell: () => m.send('n2', { id: nextId(), other: Math.random() }),
-      }));
+      const [node] = await sim.machines('n', 2, (m) => {
+        m.onMessage(() => {});
+        return { tell: () => m.send('n2', { id: nextId(), other: Math.random() }) };
+      });
       await node.tell();
       await sim.sleep(100 * Math.random());
     });
@@ -337,11 +338,14 @@ describe('state that outlives a run', () => {
     expect(existsSync(lab.file)).toBe(false);
   });
 
-  test('gets a warning if it changes what happens', async () => {
-    const lab = new Lab();
+  test('keeps the test from passing if it changes what happens', async () => {
     let backoffMs = 0;
-    await lab.simulate(calm, (sim) => sim.sleep(++backoffMs));
-    expect(lab.warnings).toEqual([expect.stringContaining('differed')]);
+    expect((await failure(calm, (sim) => sim.sleep(++backoffMs))).message).toMatch(/differed.*m\.load/s);
+  });
+
+  test('does no harm if it only changes the first run, as a cache does', () => {
+    let runs = 0;
+    return passes(calm, (sim) => sim.sleep(++runs === 1 ? 2 : 1));
   });
 });
 

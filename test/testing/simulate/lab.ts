@@ -44,8 +44,7 @@ export class Lab {
       isLate: () => this.isLate(),
     };
     const parts = await prepare(location, current, options, body);
-    const test = new SimulatedTest({ ...parts, warn: (text) => this.warnings.push(text) });
-    await (property === undefined ? test.run() : test.runIn(property));
+    await new SimulatedTest({ ...parts, warn: (text) => this.warnings.push(text) }, property).run();
   }
 
   /** @throws Error if the test passes */

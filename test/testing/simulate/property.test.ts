@@ -43,7 +43,8 @@ test('each call is one run, and one without a fault is discarded', async () => {
     fc.property(lists, (values) => lab.simulate({}, counted(values))),
     { numRuns: 20 },
   );
-  expect(details).toMatchObject({ failed: false, numRuns: 20, numSkips: runs - 20 });
+  // The first call runs its seed twice.
+  expect(details).toMatchObject({ failed: false, numRuns: 20, numSkips: runs - 21 });
   expect(details.numSkips).toBeGreaterThan(0);
 });
 
@@ -97,5 +98,6 @@ test.each([
     await simulate({ faults: [] }, () => void runs++);
   });
   await fc.assert(property, { numRuns: 3, plugins });
-  expect(runs).toBe(3);
+  // The first call runs its seed twice.
+  expect(runs).toBe(4);
 });

@@ -189,11 +189,18 @@ function extentOfFaults({
 
 /**
  * Why the search could not decide when clients act. Fixed settings are not reported for built-in protocols, whose scenarios fix their pace
- * on purpose, or for the workload `mutex`, whose clients are directed in another way.
+ * on purpose, for the body of a test, or for the workload `mutex`, whose clients are directed in another way.
  */
-function whyUndirected({ given, isBuiltIn, pacing, recorder }: Run): Pick<Outcome, 'undirected'> {
+function whyUndirected({ given, driver, isBuiltIn, pacing, recorder }: Run): Pick<Outcome, 'undirected'> {
   if (pacing.hasNeverWaited) return { undirected: { fixed: [] } };
-  if (!isOpen(given) || recorder.ok === 0 || given.workload.type === 'mutex' || isBuiltIn) return {};
+  if (
+    !isOpen(given) ||
+    driver.controlsRun ||
+    recorder.ok === 0 ||
+    given.workload.type === 'mutex' ||
+    isBuiltIn
+  )
+    return {};
   const fixed = given.nemesis === undefined ? [] : fixedPaceOf(given);
   return fixed.length === 0 ? {} : { undirected: { fixed } };
 }

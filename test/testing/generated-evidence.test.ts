@@ -1,7 +1,6 @@
 import { expect, test } from 'vitest';
 import { lockContract } from '../../protocols/contracts/index.ts';
-import { createCatalogue } from '../../sim/engine/index.ts';
-import { endsProperty, PropertyRuns } from '../../sim/testing/property-runs.ts';
+import { evidenceIn, isHopeless } from '../../sim/testing/generated-evidence.ts';
 import { scenarioOf } from '../engine/run/fixture.ts';
 import { outcome } from '../engine/search/outcomes.ts';
 
@@ -9,10 +8,10 @@ test('after a busy run without a fact that a check needs, no run counts until on
   const { accepted } = lockContract.facts;
   const reason = { type: 'missing-facts', check: 'fencing', facts: [accepted], isCertain: true } as const;
   const lacking = outcome(1, { verdict: 'inconclusive', reasons: [reason] });
-  expect(endsProperty(lacking)).toBe(false);
-  expect(endsProperty({ ...lacking, reasons: [{ ...reason, hasSuspicion: true }] })).toBe(true);
+  expect(isHopeless(lacking)).toBe(false);
+  expect(isHopeless({ ...lacking, reasons: [{ ...reason, hasSuspicion: true }] })).toBe(true);
 
-  const [runs, searched] = [new PropertyRuns(), { scenario: scenarioOf({}), catalogue: createCatalogue() }];
   const outcomes = [lacking, outcome(2), outcome(3, { reportedFacts: [accepted.id] })];
-  expect(outcomes.map((each) => runs.add(searched, each))).toEqual(['discarded', 'discarded', 'passed']);
+  const doubtsAfter = (count: number) => evidenceIn(scenarioOf({}), outcomes.slice(0, count), 1).doubts;
+  expect([1, 2, 3].map((count) => doubtsAfter(count).length)).toEqual([1, 1, 0]);
 });

@@ -1,0 +1,159 @@
+/** The command and every kind of test share one loop over seeds, so they come to the same verdicts and give the same warnings. */
+import { mkdtempSync, realpathSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join, relative, resolve } from 'node:path';
+import * as fc from 'fast-check';
+import { beforeEach, describe, expect, test, vi } from 'vitest';
+import { assertHolds } from '../../sim/assert-holds.ts';
+import { simulate } from '../../sim/sim.ts';
+import type { Sim } from '../../sim/testing/simulate/types.ts';
+import { skerryHere } from '../cli/skerry.ts';
+import { type Flaw, frowns, protocol, storeWith } from './fixtures/flawed.ts';
+
+const module = resolve('test/testing/fixtures/flawed.ts');
+
+beforeEach(() => {
+  const [home, { getState }] = [process.cwd(), expect];
+  const project = realpathSync(mkdtempSync(join(tmpdir(), 'skerry-ways-')));
+  process.chdir(project);
+  vi.spyOn(expect, 'getState').mockImplementation(() => ({ ...getState(), testPath: resolve('a.test.ts') }));
+  return () => {
+    vi.restoreAllMocks();
+    process.chdir(home);
+    rmSync(project, { recursive: true });
+  };
+});
+
+interface Subject {
+  readonly flaw?: Flaw;
+  readonly warns?: boolean;
+}
+
+const scenarioOf = ({ flaw = 'none', warns }: Subject) => ({
+  name: expect.getState().currentTestName!,
+  options: { flaw },
+  duration: '1s',
+  recovery: '500ms',
+  faults: [],
+  workload: { type: 'kv', cas: 0, deletes: 0, keys: 1, rate: 40 },
+  checks: ['linearizable', ...(warns ? [frowns] : [])],
+});
+
+const optionsOf = ({ warns }: Subject) =>
+  ({ faults: ['pause'], checks: ['linearizable', ...(warns ? [frowns] : [])] }) as object;
+
+const start = (sim: Sim, { flaw = 'none' }: Subject) =>
+  sim.machines('db', 1, () => storeWith(flaw, (ms) => setTimeout(() => {}, 1000 * ms)));
+
+const calls = (subject: Subject) => async (sim: Sim) => {
+  const [db] = await start(sim, subject);
+  for (const value of [1, 2]) {
+    await db.put('k', value).catch(() => {});
+    await db.get('k');
+  }
+  await sim.sleep('1m');
+};
+
+/** Whether a way in has passed, and all that it has said. */
+type Said = readonly [hasPassed: boolean, text: string];
+
+async function asTest(run: () => Promise<void>): Promise<Said> {
+  const warn = vi.spyOn(console, 'warn').mockImplementation(() => {});
+  const error = await run().catch((thrown) => thrown);
+  return error ? [false, String(error.cause ?? error)] : [true, warn.mock.calls.join('\n')];
+}
+
+/** Each way in, and the `program` by which an accepted finding applies to it. */
+const ways: Record<string, readonly [run: (subject: Subject) => Promise<Said>, program: () => string]> = {
+  'skerry run': [
+    async (subject) => {
+      const { checks, ...scenario } = scenarioOf(subject);
+      const names = checks.map((check) => (typeof check === 'string' ? check : check.name));
+      writeFileSync(
+        'a.yaml',
+        JSON.stringify({ ...scenario, checks: names, protocol: relative('.', module) }),
+      );
+      const { code, out, error } = await skerryHere('run', 'a.yaml', '--seeds', '4');
+      return [code === 0, out + error];
+    },
+    () => relative('.', module),
+  ],
+  assertHolds: [
+    (subject) => asTest(() => assertHolds({ ...scenarioOf(subject), protocol } as object, { seeds: 4 })),
+    () => 'flawed',
+  ],
+  'assertHolds with arbitraries': [
+    (subject) => {
+      const scenario = { ...scenarioOf(subject), protocol, recovery: fc.constantFrom('500ms', '1s') };
+      return asTest(() => assertHolds(scenario as object, { seeds: 4 }));
+    },
+    () => 'flawed',
+  ],
+  'simulate with a body': [
+    (subject) => asTest(() => simulate({ ...optionsOf(subject), seeds: 10 }, calls(subject))),
+    () => 'a.test.ts',
+  ],
+  'simulate with a workload': [
+    (subject) =>
+      asTest(() =>
+        simulate({ ...optionsOf(subject), workload: 'kv', seeds: 4 }, (sim) => start(sim, subject)),
+      ),
+    () => 'a.test.ts',
+  ],
+  'simulate in a property': [
+    (subject) => {
+      const property = fc.property(fc.nat(), () => simulate(optionsOf(subject), calls(subject)));
+      return asTest(() => fc.assert(property, { numRuns: 5 }));
+    },
+    () => 'a.test.ts',
+  ],
+};
+
+const accept = (finding: string, program: string) =>
+  writeFileSync(
+    'skerry-accepted.yaml',
+    JSON.stringify({ accepted: [{ finding, program, scenario: 'a.test.ts', reason: 'see ticket 7' }] }),
+  );
+
+const passes = (text: RegExp) => [true, expect.stringMatching(text)];
+const fails = (text: RegExp) => [false, expect.stringMatching(text)];
+
+describe.each(Object.entries(ways))('%s', (_, [run, program]) => {
+  test('passes, but tells of the warning of a check', async () => {
+    expect(await run({ warns: true })).toEqual(passes(/the store is dusty/));
+  });
+
+  test('is inconclusive if a kind of operation never succeeds', async () => {
+    // For objects, the trial before the seeds of a workload already shows that.
+    const reason = /inconclusive.*("put" never succeeded|no put has succeeded)/s;
+    expect(await run({ flaw: 'refuses-writes' })).toEqual(fails(reason));
+  });
+
+  test('fails at a finding until that is accepted, and then still tells of it', async () => {
+    expect(await run({ flaw: 'loses-writes' })).toEqual(fails(/seed \S+/));
+    accept('linearizable', program());
+    expect(await run({ flaw: 'loses-writes' })).toEqual(passes(/accepted.*see ticket 7/s));
+  });
+
+  test('does not pass if a run does not repeat', async () => {
+    expect(await run({ flaw: 'remembers-runs' })).toEqual(fails(/two runs.* differed|not deterministic/));
+  });
+});
+
+describe('an accepted finding does not hide', () => {
+  const failing = (body: (sim: Sim) => Promise<void>) =>
+    asTest(() => simulate({ ...optionsOf({}), seeds: 10 }, body));
+
+  test('the same finding in another test file', async () => {
+    accept('linearizable', 'b.test.ts');
+    writeFileSync('b.test.ts', '');
+    writeFileSync('a.test.ts', '');
+    expect(await failing(calls({ flaw: 'loses-writes' }))).toEqual(fails(/linearizable/));
+  });
+
+  test.each(['linearizable', 'test'])('an assertion of the body, if it is about "%s"', async (finding) => {
+    accept(finding, 'a.test.ts');
+    const body = (sim: Sim) => calls({ flaw: 'loses-writes' })(sim).then(() => expect.fail('my own'));
+    expect(await failing(body)).toEqual(fails(/my own/));
+  });
+});
