@@ -2,23 +2,21 @@
 
 import { briefList } from '../reports/words/lists.ts';
 import type { Operation } from '../sim/check/history.ts';
+import { aimedFaultsFor } from '../sim/engine/search/nemesis/table.ts';
 import type { WebBugKind } from './evidence.ts';
 
-export const stepFaultKinds = [
-  'caller-crash',
-  'callee-crash',
-  'reset',
-  'delay',
-  'loss',
-  'error',
-  'timeout',
-] as const;
+/** The rows of the engine's table that can hit the callee of a step. */
+export const calleeFaults = () =>
+  aimedFaultsFor('end states').filter(({ at, hits }) => at.includes('call') && hits === undefined);
+
+const ownFaultKinds = ['caller-crash', 'callee-crash', 'reset', 'delay', 'loss', 'error', 'timeout'] as const;
+export const stepFaultKinds = [...ownFaultKinds, ...calleeFaults().map(({ name }) => name)] as const;
 export const stepFaultMoments = ['before', 'after', 'idle'] as const;
 
 /** A fault that hits one step of some work. */
 export interface StepFault {
-  /** `error` and `timeout` are faults of a mock. */
-  readonly by: (typeof stepFaultKinds)[number];
+  /** `error` and `timeout` are faults of a mock. Any other name is that of one of the `calleeFaults`. */
+  readonly by: (typeof ownFaultKinds)[number] | (string & {});
   /** Before the step is carried out, or after it. `idle` is before the work begins: a program restarts, or an open connection is reset. */
   readonly when: (typeof stepFaultMoments)[number];
   /** The entry of the program that takes the step. */
@@ -169,7 +167,7 @@ export function stepFaultText({
   const step = commits
     ? `"COMMIT" (${nth > 1 ? `no. ${nth}, ` : ''}of ${briefList(commits, 3)})`
     : `${label ?? `"${name.replace(/….*/, '…')}"`}${nth > 1 ? ` (no. ${nth})` : ''}`;
-  return {
+  const texts: Record<StepFault['by'], string> = {
     'caller-crash': `${caller} crashes ${when} ${step}`,
     'callee-crash': `${callee} goes down ${when} ${step}`,
     reset: `the connection to ${callee} is reset ${when} ${step}`,
@@ -177,7 +175,8 @@ export function stepFaultText({
     loss: `the reply from ${callee} to ${step} is lost`,
     error: `${callee} fails ${step}`,
     timeout: `${callee} carries out ${step}, but times out`,
-  }[by];
+  };
+  return texts[by] ?? `${by} of ${callee} ${when} ${step}`;
 }
 
 export const stepFaultsText = (faults: readonly StepFault[]): string =>

@@ -249,12 +249,12 @@ function itemsLike(experiment: RecoveryExperiment): AgendaItem[] {
     (ending, { isThorough }) => found !== undefined && (isThorough === true || isFound(ending, experiment)),
   );
   const victimOf = ({ by, caller, callee }: StepFault) =>
-    ['callee-crash', 'error', 'timeout'].includes(by) ? callee : caller;
+    ['caller-crash', 'reset', 'delay', 'loss'].includes(by) ? caller : callee;
   const search = (context: SearchContext) => {
     const allowed = (host: string) =>
-      faults.flatMap((fault) =>
+      faults.flatMap((fault): readonly string[] =>
         fault.step !== 'start' && victimOf(fault) === context.lab.entries.get(host)
-          ? permissionsFor[fault.by]
+          ? (permissionsFor[fault.by] ?? [fault.by])
           : [],
       );
     return item.search({ ...context, allowed });

@@ -20,6 +20,7 @@ import {
   readBy,
   writtenBy,
 } from '../../../sim/engine/world/programs/read-write-sets.ts';
+import { calleeFaults } from '../../end-states.ts';
 import { type ClientMove, type Round, roundUs, unscheduled } from '../experiment.ts';
 import type { Lab } from '../lab/lab.ts';
 import { duplicateOf, withValues } from '../moves.ts';
@@ -231,8 +232,8 @@ export const simultaneous = (round: Round, readWriteSet: ReadWriteSet): Round[] 
   round,
 ];
 
-/** The faults that may hit the program, database or mock on a machine. */
-export type AllowedFaults = (host: string) => readonly Interruption['by'][];
+/** The faults that may hit the program, database or mock on a machine: interruptions, and the names of `calleeFaults`. */
+export type AllowedFaults = (host: string) => readonly (Interruption['by'] | (string & {}))[];
 
 /** @param lab knows the entry of each machine once it has started a world */
 export const allowedIn =
@@ -254,7 +255,7 @@ function faultsOn(
   host: string,
   entry: string,
   { nemesis, faults, without = [], machines }: Scenario,
-): Interruption['by'][] {
+): string[] {
   const spec = machines[entry];
   if (spec?.kind === 'mock') return callFaults.filter((by) => (spec.faults?.[by]?.[0] ?? 0) > 0);
   if (spec?.kind !== 'program' && spec?.kind !== 'service') return [];
@@ -277,7 +278,8 @@ function faultsOn(
     disconnect: allows('packet', 'reset'),
     delay: allows('pause') || allows('partition'),
   };
-  return Object.entries(ways).flatMap(([by, isAllowed]) => (isAllowed ? (by as Interruption['by']) : []));
+  const shared = calleeFaults().flatMap(({ name, needs }) => (allows(...needs) ? name : []));
+  return [...Object.entries(ways).flatMap(([by, isAllowed]) => (isAllowed ? by : [])), ...shared];
 }
 
 /** What a request does when nothing disturbs it. */
@@ -305,7 +307,7 @@ export function disturbances(
     ];
     return [...new Set(allowed(host))]
       .filter((by) => fitting.includes(by))
-      .map((by): Interruption => ({ by, ...point }));
+      .map((by) => ({ by, ...point }) as Interruption);
   };
   // Within a transaction, a crash leaves the same state wherever it hits, so only try the points where writes become visible. A lost
   // connection is tried after every write, since the program keeps running.

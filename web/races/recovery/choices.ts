@@ -7,7 +7,7 @@ import { distinctBy, maxBy } from '../../../sim/check/collections.ts';
 import type { Interruption } from '../../../sim/engine/scenario/interruption.ts';
 import type { Machines } from '../../../sim/engine/scenario/machines/spec.ts';
 import { isSql } from '../../../sim/engine/world/programs/read-write-sets.ts';
-import type { StepFault } from '../../end-states.ts';
+import { calleeFaults, type StepFault } from '../../end-states.ts';
 import type { WorkStep } from './steps.ts';
 import { changedIn, isActivity, isInBackground, isVisible, nameKeyOf, stepNameOf } from './steps.ts';
 import type { FollowedWork } from './work.ts';
@@ -17,7 +17,7 @@ export const alikeMax = 8;
 
 export interface FaultScope {
   /** The faults that may hit a machine. */
-  allowed(host: string): readonly Interruption['by'][];
+  allowed(host: string): readonly string[];
   readonly machines: Machines;
   /** The `label` of the faults at a step. Undefined unless the step belongs to a library. */
   labelOf?(step: WorkStep): string | undefined;
@@ -74,6 +74,9 @@ function waysFor(step: WorkStep, earlier: readonly WorkStep[], { allowed, machin
     ...only(mayDelay && kind === 'call' && changes, ['delay', 'before']),
     ...only(onCallee('kill') && isLasting, ['callee-crash', 'before']),
     ...only(onCallee('kill') && isLasting && changes, ['callee-crash', 'after']),
+    ...calleeFaults().flatMap(({ name }) =>
+      only(isLasting && allowed(server).includes(name), [name, 'before']),
+    ),
     ...(['error', 'timeout'] as const).flatMap((by) => only(onCallee(by), [by, 'before'])),
   ];
 }

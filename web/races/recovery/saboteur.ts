@@ -4,27 +4,24 @@ import { getOrCreate } from '../../../sim/check/collections.ts';
 import type { Run } from '../../../sim/engine/run/build.ts';
 import { interruptionLabel } from '../../../sim/engine/run/drivers/interruptions.ts';
 import { build } from '../../../sim/engine/search/nemesis/faults.ts';
+import { applicationLengthsUs } from '../../../sim/engine/search/nemesis/lengths.ts';
 import type { Access, PendingResult } from '../../../sim/engine/world/programs/accesses.ts';
 import type { OpenedConnection, OutgoingAttempt } from '../../../sim/engine/world/programs/attempts.ts';
 import type { StepFault } from '../../end-states.ts';
-import { stepFaultEvent } from '../../end-states.ts';
+import { calleeFaults, stepFaultEvent } from '../../end-states.ts';
 import type { Bench } from '../lab/bench.ts';
 import { programsIn } from '../lab/bench.ts';
 import type { StepName, WorkStep } from './steps.ts';
 import { nameKeyOf, stepNameOf, stepOf } from './steps.ts';
 
-/**
- * How long each fault lasts. A callee stays away for longer than a few quick retries take. A delay outlasts the usual timeouts and leases
- * of 30 seconds. A connection whose reply is lost is reset after a minute, as a proxy would do.
- */
 const lengthsUs: Readonly<Record<StepFault['by'], number>> = {
-  'caller-crash': 1_000_000,
-  'callee-crash': 10_000_000,
+  'caller-crash': applicationLengthsUs.restart,
+  'callee-crash': applicationLengthsUs.absence,
   reset: 0,
-  delay: 35_000_000,
-  loss: 65_000_000,
+  delay: applicationLengthsUs.silence,
+  loss: applicationLengthsUs.deadConnection,
   error: 0,
-  timeout: 4_000_000,
+  timeout: applicationLengthsUs.slowAnswer,
 };
 /** A program counts as starting for this much longer than the whole system has needed. */
 const startSlackUs = 1_000_000;
@@ -191,22 +188,27 @@ export class Saboteur {
   /** @param message the request or its reply, whichever is on its way */
   #inject({ host, server }: Ends, message: PendingResult): void {
     const [world, fault] = [this.#world, this.#next!];
-    const endUs = world.nowUs + lengthsUs[fault.by];
+    const shared = calleeFaults().find(({ name }) => name === fault.by);
+    const forUs = lengthsUs[fault.by] ?? shared?.forUs ?? applicationLengthsUs.silence;
+    const endUs = world.nowUs + forUs;
     if (this.injections.push({ fault, atUs: world.nowUs, steps: this.steps.length }) === 1)
       world.at(world.nowUs, this.onInjection);
     [this.#count, this.endUs] = [0, Math.max(this.endUs, endUs)];
     world.programs.traceDisturbance(host, stepFaultEvent, { ...fault });
-    if (fault.by === 'error' || fault.by === 'timeout') this.#ofMock = fault;
+    if (shared !== undefined) {
+      const aimed = shared.build({ victim: world.machine(server) }, undefined);
+      world.at(world.nowUs, () => this.#bench.run.faults.start(aimed, { label: interruptionLabel, forUs }));
+    } else if (fault.by === 'error' || fault.by === 'timeout') this.#ofMock = fault;
     else if (fault.by === 'caller-crash') this.#crashCaller(host, fault, message);
     else if (fault.by === 'delay' || fault.by === 'loss') {
-      world.programs.disturbances.note(lengthsUs[fault.by], 'delay');
+      world.programs.disturbances.note(forUs, 'delay');
       const letGo = message.hold?.();
       world.at(endUs, () => {
         if (fault.by === 'loss') message.disconnect?.();
         letGo?.();
       });
     } else {
-      world.programs.disturbances.note(lengthsUs[fault.by], 'disconnect');
+      world.programs.disturbances.note(forUs, 'disconnect');
       message.disconnect?.();
       if (fault.by === 'callee-crash') world.at(world.nowUs, () => this.#takeDown(server));
     }
@@ -215,7 +217,7 @@ export class Saboteur {
   }
 
   #crashCaller(host: string, { when }: StepFault, message: PendingResult): void {
-    const kill = () => this.#kill(host, lengthsUs['caller-crash']);
+    const kill = () => this.#kill(host, applicationLengthsUs.restart);
     const letGo = when === 'after' ? message.hold?.() : undefined;
     // Unless a reply is being held back, kill the program at once, so that it neither sees the reset nor continues after a synchronous
     // call.
@@ -233,10 +235,10 @@ export class Saboteur {
    */
   #takeDown(server: string): void {
     if (this.#isProgram(server)) {
-      this.#kill(server, lengthsUs['callee-crash']);
+      this.#kill(server, applicationLengthsUs.absence);
       return;
     }
-    this.#outagesUs.set(server, this.#world.nowUs + lengthsUs['callee-crash']);
+    this.#outagesUs.set(server, this.#world.nowUs + applicationLengthsUs.absence);
     for (const { socket } of this.connections.filter((each) => each.server === server))
       socket.resultAt().disconnect!();
   }

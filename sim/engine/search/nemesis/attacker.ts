@@ -9,14 +9,11 @@ import type { Machine } from '../../world/machines/machine.ts';
 import type { Storage } from '../../world/spec.ts';
 import { type DirectedCall, DirectedClients } from './clients.ts';
 import { build } from './faults.ts';
+import { unitUsOf } from './lengths.ts';
 import { type AttemptedFault, isInForce, OpenFaults } from './open-faults.ts';
 import type { NemesisRun, Script } from './script.ts';
 import { mayCrashSeveral } from './settings.ts';
 import { isStreamed, type PeerMessage, watchPeers } from './steps.ts';
-
-/** The time scale of the attacks on a system: a failover, or a guess if there is none. A few operations always fit into it. */
-export const unitUsOf = ({ study, operationUs, writeUs = 0 }: Calibration): number =>
-  Math.max(study?.failoverUs ?? Math.max(500_000, 4 * writeUs), 4 * operationUs);
 
 /** How many units of time the system gets to serve a client. */
 const timeoutFactor = 5;

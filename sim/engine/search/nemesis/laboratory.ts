@@ -11,12 +11,12 @@ import { Attacker } from './attacker.ts';
 import { playDuringFaults, type Script, sleep, withNemesis } from './script.ts';
 
 /** No experiment needs a longer fault. */
-export const experimentUsMax = 65_000_000;
+export const silenceUsMax = 65_000_000;
 
 /** The scenario in which nothing goes wrong by chance, and clients wait for `timeoutUs`. */
 export function laboratoryFor(scenario: Scenario, timeoutUs: number): Scenario {
   const calm = faultFreeScenario(scenario);
-  const nemesis = { ...scenario.nemesis!, lasts: { dist: 'constant', valueUs: experimentUsMax } } as const;
+  const nemesis = { ...scenario.nemesis!, lasts: { dist: 'constant', valueUs: silenceUsMax } } as const;
   return merged(
     { ...withPatientClients(calm, calm.durationUs), nemesis, readBack: 'none' },
     {

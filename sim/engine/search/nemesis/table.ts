@@ -1,6 +1,6 @@
 /**
  * The faults that are aimed at a step. A new row is tried by the bodies and workloads of tests, by the phase of single faults, by the
- * strategy `steps`, and by the search for end states. It changes what their seeds do.
+ * strategy `steps`, and by the search for end states, which only tries those that hit one machine at a `call`. It changes their seeds.
  */
 import type { Nemesis } from '../../world/faults/nemesis.ts';
 import type { Machine } from '../../world/machines/machine.ts';

@@ -1,10 +1,12 @@
 /** Decides at random which steps of a test get a fault, and which one. Each seed has a style of its own. */
 
 import type { RandomStream } from '../../kernel/choices.ts';
+import { isOpen } from '../../scenario/open.ts';
 import type { Nemesis } from '../../world/faults/nemesis.ts';
 import type { Machine } from '../../world/machines/machine.ts';
-import { Timeouts } from '../../world/machines/timeouts.ts';
 import type { Fault, FaultKind } from '../../world/spec.ts';
+import { watchTestLengths } from '../nemesis/lengths.ts';
+import type { NemesisRun } from '../nemesis/script.ts';
 import type { PeerMessage } from '../nemesis/steps.ts';
 import { type AimedFault, aimedFaultsFor, type StepType } from '../nemesis/table.ts';
 
@@ -29,10 +31,6 @@ const firstOdds = [2, 3, 4, 6, 10];
 const slopes = [0, 0.25, 0.25, 1];
 /** How many kinds of faults a seed uses. With few, each can be injected often (Groce et al., Swarm Testing, 2012). */
 const kindCounts = [1, 2, 2, 3, Infinity];
-/** The longest is enough for a link to notice. */
-const lengthsUs = [10_000, 100_000, 300_000, 1_000_000, 3_500_000];
-/** A longer timer is more likely to be a chore than a timeout. */
-const outlastedUsMax = 30_000_000;
 /** A fault that is to last for some calls may keep the test from making them. It then lasts at least this long, and costs many retries. */
 const blockingUsMin = 1_000_000;
 const callCounts = [1, 2, 3, 4, 5, 6, 8, 12];
@@ -50,28 +48,21 @@ export class StepFaultChooser {
   readonly #kindCount: number;
   /** For each type of step that has occurred: the kinds that this seed aims at it, each as often as its weight says. */
   readonly #kinds = new Map<StepType, AimedFault[]>();
-  readonly #timeouts = new Timeouts();
+  readonly #lengthsUs: () => number[];
   /** How often each kind of step has occurred, whatever its machines are. */
   readonly #seen = new Map<unknown, number>();
 
-  /**
-   * @param allowed the kinds to choose from, as far as the nemesis has them
-   * @param choosesTargets whether the scenario leaves the targets of faults to the search
-   */
-  constructor(
-    random: RandomStream,
-    nemesis: Nemesis,
-    allowed: readonly FaultKind[],
-    choosesTargets: boolean,
-  ) {
-    [this.#random, this.#nemesis] = [random, nemesis];
+  /** @param allowed the kinds to choose from, as far as the nemesis has them */
+  constructor({ world, nemesis, given }: NemesisRun, random: RandomStream, allowed: readonly FaultKind[]) {
+    [this.#random, this.#nemesis, this.#lengthsUs] = [random, nemesis, watchTestLengths(world)];
     [this.#odds, this.#slope, this.#kindCount] = [
       random.pick(firstOdds),
       random.pick(slopes),
       random.pick(kindCounts),
     ];
     const { permissions } = nemesis;
-    const mayHitGroup = choosesTargets || (permissions.mayTargetAll && permissions.downMax === undefined);
+    const mayHitGroup =
+      isOpen(given, 'nemesis.targets') || (permissions.mayTargetAll && permissions.downMax === undefined);
     let left = aimedFaultsFor('tests').filter(
       ({ needs: [kind, variant], hits }) =>
         allowed.includes(kind) && permissions.allows(kind, variant) && (mayHitGroup || hits !== 'group'),
@@ -80,11 +71,6 @@ export class StepFaultChooser {
       this.#ranking.push(random.pick(weighted(left)));
       left = left.filter((kind) => kind !== this.#ranking.at(-1));
     }
-  }
-
-  /** A machine has begun to wait for so long. Some faults outlast that. */
-  noteWait(us: number): void {
-    if (us <= outlastedUsMax) this.#timeouts.note(us);
   }
 
   /** @param stepKind the same for all steps that only differ in their machines */
@@ -104,11 +90,10 @@ export class StepFaultChooser {
     const kind = random.pick(kinds);
     const fault = kind.build({ victim: random.pick(victims), message: step.message }, this.#nemesis);
     if (kind.forUs !== undefined) return { fault, forUs: kind.forUs };
-    const outlasting = this.#timeouts.all.map((us) => Math.ceil(1.25 * us));
-    if (random.below(2) === 0) return { fault, forUs: random.pick([...lengthsUs, ...outlasting]) };
+    if (random.below(2) === 0) return { fault, forUs: random.pick(this.#lengthsUs()) };
     return {
       fault,
-      forUs: Math.max(blockingUsMin, random.pick([...lengthsUs, ...outlasting])),
+      forUs: Math.max(blockingUsMin, random.pick(this.#lengthsUs())),
       forCalls: random.pick(callCounts),
     };
   }

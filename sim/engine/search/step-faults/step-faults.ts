@@ -5,7 +5,6 @@
  */
 
 import type { RunContext } from '../../run/strategy.ts';
-import { isOpen } from '../../scenario/open.ts';
 import type { StartedFault } from '../../world/faults/faults.ts';
 import type { Nemesis } from '../../world/faults/nemesis.ts';
 import type { Machine } from '../../world/machines/machine.ts';
@@ -67,10 +66,9 @@ export class StepFaults {
     const random = world.choices.stream('step faults');
     [this.#run, this.#nemesis, this.#given] = [run, nemesis, plan];
     this.#paceUs = plan?.paceUs ?? random.pick(pacesUs);
-    this.#chooser = new StepFaultChooser(random, nemesis, kinds, isOpen(run.given, 'nemesis.targets'));
+    this.#chooser = new StepFaultChooser({ ...run, nemesis }, random, kinds);
     world.observers.hearsAllData = true;
     watchSteps(world, {
-      wait: (us) => this.#chooser.noteWait(us),
       sent: (message) => this.#sent(message),
       ...(isMidTurn &&
         kinds.some((kind) => kind !== 'packet' && kind !== 'partition') && {

@@ -1,7 +1,9 @@
 /** Whole searches for end states, on a service in memory whose worker charges a bank. */
 
-import { describe, expect, test } from 'vitest';
+import { describe, expect, test, vi } from 'vitest';
 import type { Result } from '../../../../reports/result.ts';
+import { build } from '../../../../sim/engine/search/nemesis/faults.ts';
+import { addFault } from '../../../../test/engine/search/nemesis/added-fault.ts';
 import { passes } from '../../../end-states.ts';
 import { resultsOf } from '../../../races/results.ts';
 import { endStateSummaries } from '../../../reports/end-states.ts';
@@ -531,4 +533,14 @@ describe('a counter that a crash leaves higher', () => {
   test('is a failure if it counts more than writes', async () => {
     expect(await worstOf(counting(10), crashing)).toMatchObject({ severity: 'data' });
   });
+});
+
+test('a new row of the shared table of faults hits callees, unless the scenario rules it out', async () => {
+  // The servers of a service in memory are no machines, so this stands in for a fault of theirs.
+  const hiccup = vi.fn(() => build.kill(['api'], 'keep'));
+  addFault(hiccup);
+  await sweepOf(leasing(1), crashing);
+  expect(hiccup).not.toHaveBeenCalled();
+  await sweepOf(leasing(1), settingWith(['kill', 'pause']));
+  expect(hiccup).toHaveBeenCalled();
 });

@@ -2,6 +2,7 @@
 
 import type { Attacker } from '../../nemesis/attacker.ts';
 import { build } from '../../nemesis/faults.ts';
+import { outlastFactor } from '../../nemesis/lengths.ts';
 import { isInForce } from '../../nemesis/open-faults.ts';
 import type { Script } from '../../nemesis/script.ts';
 import { isStreamed, listens, type PeerMessage } from '../../nemesis/steps.ts';
@@ -39,7 +40,7 @@ export const lateRequest: Attack = {
     const delay = faults.hold(request);
     // A caller that retries would otherwise get through, and never give up.
     const silence = faults.start(build.block(request.to, request.from));
-    const us = 1.25 * (study.timeoutsUs?.at(-1) ?? unitUs);
+    const us = outlastFactor * (study.timeoutsUs?.at(-1) ?? unitUs);
     yield { us, until: attacker.deadline(us) };
     const hasLasted = isInForce(delay);
     faults.end(silence);

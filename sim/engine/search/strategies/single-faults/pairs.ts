@@ -9,7 +9,7 @@ import { allowsFault } from '../../../world/faults/permissions.ts';
 import { mayCrashSeveral, withSlowDisks } from '../../nemesis/settings.ts';
 import { isOfLocks } from './session.ts';
 import { isClientRole, operatorRoles } from './step-names.ts';
-import { failedSync, lastFaults, longWait, type SingleFault, singleFaultTable } from './table.ts';
+import { allSingleFaults, failedSync, lastFaults, longWait, type SingleFault } from './table.ts';
 
 /** A fault, and the step at which it hits. */
 export interface Pair {
@@ -73,8 +73,9 @@ function pairsOf({ steps }: Census, given: Scenario): Pair[] {
   // A task of the operator takes many steps, so only the faults that differ most are tried at each.
   const isMinor = ({ fault, step }: Pair) =>
     isOfOperator(step.activity) && !faultsDuringTasks.includes(fault.name);
+  const faults = allSingleFaults();
   return steps
-    .flatMap((step) => singleFaultTable.map((fault) => ({ fault, step })))
+    .flatMap((step) => faults.map((fault) => ({ fault, step })))
     .filter((pair) => pair.fault.lasts !== 'for good' && pair.fault.suits(pair.step))
     .filter((pair) => isAllowed(pair, given) && !isRedundant(pair) && !isMinor(pair));
 }

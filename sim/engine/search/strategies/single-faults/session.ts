@@ -1,13 +1,11 @@
 /** What the census and the rounds of one run work with: clients that keep to their servers, keys, and the lengths of waits. */
 
 import type { ReadOrWrite } from '../../../run/drivers/pacing.ts';
-import { type Calibration, knownTimeouts } from '../../../run/settings/calibration.ts';
 import type { SearchSubject } from '../../../run/strategy.ts';
-import { progressCheck } from '../../../scenario/progress-bound.ts';
-import type { Scenario } from '../../../scenario/scenario.ts';
 import type { Machine } from '../../../world/machines/machine.ts';
-import { type Attacker, unitUsOf } from '../../nemesis/attacker.ts';
+import type { Attacker } from '../../nemesis/attacker.ts';
 import type { DirectedCall } from '../../nemesis/clients.ts';
+import { waitsOf } from '../../nemesis/lengths.ts';
 import type { Script } from '../../nemesis/script.ts';
 
 /** A client, and the server that it is sent to. Either may keep a copy of what it has read. */
@@ -16,47 +14,14 @@ export interface Reader {
   readonly server: Machine;
 }
 
-/** A deadline that is only compared with a clock cannot be measured, so waits go on for this long if that is cheap. */
-const hiddenTimeoutUs = 75_000_000;
-/** A longer timer is more likely to be a chore than a timeout. */
-const timerUsMax = 300_000_000;
 /** A wait that must outlast something still ends after so many events, in case a fault makes the servers spin. */
 const waitEventsMax = 40_000;
-/** Waits are this much longer than what they must outlast. */
-const margin = 1.25;
 const [readersMax, bystanderCount] = [5, 2];
 
 /** The limits of a long series of writes. */
 export const writesMax = { count: 600, events: 12_000 };
 
 export const isOfLocks = ({ workload }: SearchSubject): boolean => workload?.type === 'mutex';
-
-const usOf = (ms: unknown): number => 1000 * (Number(ms) || 0);
-
-/** See the fields of `RoundSession`. */
-export function waitsOf({ workload, checks }: Scenario, calibration: Calibration) {
-  const bounds = checks
-    .filter(({ name }) => name !== progressCheck)
-    .map(({ options }) => usOf(options.within));
-  const { leasesUs, study: { timeoutsUs = [] } = {} } = calibration;
-  const holdUs = usOf(workload.options.hold);
-  const withinUs = margin * Math.max(0, ...bounds);
-  const awaitedUs = [
-    2 * unitUsOf(calibration),
-    holdUs,
-    usOf(workload.options.lease),
-    ...leasesUs,
-    ...timeoutsUs,
-  ];
-  const longUs = Math.max(withinUs, margin * Math.max(...awaitedUs));
-  const timersUs = knownTimeouts(calibration).filter((us) => us <= timerUsMax);
-  return {
-    holdUs,
-    withinUs,
-    longUs,
-    longestUs: Math.max(longUs, hiddenTimeoutUs, margin * Math.max(0, ...timersUs)),
-  };
-}
 
 export class RoundSession {
   readonly attacker: Attacker;

@@ -15,8 +15,9 @@ import { holdsObjects } from '../../../scenario/machines/objects.ts';
 import { rounded } from '../../../scenario/notation/units.ts';
 import { fixedPaceOf, isOpen } from '../../../scenario/open.ts';
 import type { Scenario } from '../../../scenario/scenario.ts';
-import { Attacker, unitUsOf } from '../../nemesis/attacker.ts';
+import { Attacker } from '../../nemesis/attacker.ts';
 import { laboratoryFor, seedFor } from '../../nemesis/laboratory.ts';
+import { unitUsOf, waitsOf } from '../../nemesis/lengths.ts';
 import { lead, type Script, withNemesis } from '../../nemesis/script.ts';
 import {
   clientTimeout,
@@ -31,7 +32,7 @@ import { lockRound } from './lock-round.ts';
 import { withOperatorTasks } from './operator-round.ts';
 import { clientActionsIn, nameOf, type Pair, pairsPerPart, partsOf } from './pairs.ts';
 import { playRound, type RoundKind, type RoundResult } from './round.ts';
-import { isOfLocks, RoundSession, waitsOf } from './session.ts';
+import { isOfLocks, RoundSession } from './session.ts';
 import { replicaRoles } from './step-names.ts';
 
 /** The rounds decide when the safety phase ends, so these limits are never reached. */

@@ -1,5 +1,6 @@
 /** The single faults. None of them knows anything about a product, a family of systems or a bug. */
 
+import { distinctBy } from '../../../../check/collections.ts';
 import type { DistinctStep } from '../../../run/settings/census.ts';
 import type { TurnPoint } from '../../../world/faults/context.ts';
 import type { Machine } from '../../../world/machines/machine.ts';
@@ -293,8 +294,9 @@ export const singleFaultTable: readonly SingleFault[] = [
     suits: (step) => isIdle(step) && !isClientRole(step.actor),
     start: ({ attacker, actor }) => attacker.faults.request(build.order('remove', actor)),
   },
-  ...aimedFaultsFor('single-faults')
-    .filter((fault) => fault !== cutLink && fault !== lostMessage)
-    .map(singly),
   ...Object.values(lastFaults),
 ];
+
+/** That table, and the rows of the shared one that it does not list. */
+export const allSingleFaults = (): SingleFault[] =>
+  distinctBy([...singleFaultTable, ...aimedFaultsFor('single-faults').map(singly)], ({ name }) => name);

@@ -12,6 +12,7 @@ import type { Machine } from '../../../world/machines/machine.ts';
 import type { Timeouts } from '../../../world/machines/timeouts.ts';
 import type { Fault } from '../../../world/spec.ts';
 import { build } from '../../nemesis/faults.ts';
+import { aroundTimeoutUs } from '../../nemesis/lengths.ts';
 import { someOf } from '../../nemesis/odds.ts';
 import { type NemesisRun, soon } from '../../nemesis/script.ts';
 import type { PeerMessage } from '../../nemesis/steps.ts';
@@ -197,11 +198,8 @@ export class DirectedFaults {
     return some.map(({ id }) => id);
   }
 
-  /** Just shorter or longer than a timeout. */
   #outageUs(random: RandomStream): number {
-    const { all } = this.#timeouts;
-    const timeoutUs = all.length > 0 ? random.pick(all) : this.#run.nemesis.typicalGapUs;
-    return Math.ceil(timeoutUs * random.pick([0.1, 0.9, 1.1, 1.1, 2.2]));
+    return aroundTimeoutUs(this.#timeouts, this.#run.nemesis.typicalGapUs, random);
   }
 
   #cutClient(client: Machine, far: readonly HostId[]): void {
