@@ -124,8 +124,8 @@ export function groupOf(result: Result, finding: ReportedFinding): FailureGroup 
   const cure = cureOf(violation);
   return {
     title: titleOf(result, cause!, violation.check),
-    headline: violationText(violation),
-    ...(cause!.name === violation.check && { anomaly: headlineOf(violation).name }),
+    headline: violationText(violation, result.plugins),
+    ...(cause!.name === violation.check && { anomaly: headlineOf(violation, result.plugins).name }),
     ...(cure !== undefined && { cure }),
     check: violation.check,
     severity: cause!.severity,
@@ -138,7 +138,7 @@ export function groupOf(result: Result, finding: ReportedFinding): FailureGroup 
           : 'warning',
     ...(accepted && { reason: accepted.reason }),
     ...(renamed && { renamed: { from: renamed.entry.finding, command: renamed.command } }),
-    lines: conflictingLines(finding).map(packageRelativeText),
+    lines: conflictingLines(finding, result.plugins).map(packageRelativeText),
     scenarios: [scenario],
     seeds,
     unexamined,

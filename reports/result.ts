@@ -1,4 +1,5 @@
-/** The input of reports, as plain data. */
+/** The input of reports: plain data, and the words that plug-ins have for theirs. */
+
 import type {
   Cause,
   Finding,
@@ -10,11 +11,14 @@ import type {
   Sweep,
   SweepReason,
 } from '../sim/engine/index.ts';
+import type { PluginWords } from './words/plugin.ts';
 
 /** The result of one scenario. */
 export interface Result {
   readonly sweep: Sweep;
   readonly scenario: Scenario;
+  /** Those that the scenario has loaded; see `reportPluginsOf`. */
+  readonly plugins?: readonly PluginWords[] | undefined;
   /** The real time of the sweep. */
   readonly wallMs: number;
   /** The number of seeds requested. There are fewer outcomes if the sweep was stopped. */

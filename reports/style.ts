@@ -3,6 +3,7 @@
 import type { Palette } from './palette.ts';
 import { plainPalette } from './palette.ts';
 import type { Report, Result } from './result.ts';
+import type { PluginWords } from './words/plugin.ts';
 
 export interface Style {
   readonly palette: Palette;
@@ -16,6 +17,8 @@ export interface Style {
   readonly isBrief?: boolean;
   /** Whether diagrams may only contain ASCII characters. */
   readonly isAscii?: boolean;
+  /** Those of the result that is shown. */
+  readonly plugins?: readonly PluginWords[] | undefined;
 }
 
 /** For files and messages: no colours, and no wrapping. */

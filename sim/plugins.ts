@@ -1,6 +1,6 @@
 /**
  * The plug-ins. Only the entry points beside this file import them, and hand them down to the command line and the loader. That puts the
- * ones which a scenario needs into its catalogue, where sweeps and findings find their hooks.
+ * ones which a scenario needs into its catalogue, where sweeps, findings and reports find their hooks.
  *
  * A plug-in is a top-level folder whose `plugin.ts` exports one small `CommandPlugin`, and loads the rest when it is needed.
  */

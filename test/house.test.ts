@@ -405,6 +405,7 @@ const layers: readonly Layer[] = [
       'sim/check/collections.ts',
       'sim/check/consistency/missed-write.ts',
       'sim/check/consistency/registers.ts',
+      'sim/check/evidence.ts',
       'sim/check/leases/holds.ts',
       'sim/check/names/nearest.ts',
       'sim/check/outages.ts',
@@ -554,8 +555,6 @@ const printsThroughExits: Rule = ({ path, tree }) => {
 const keepsNothing: Rule = ({ path, tree }) => {
   const layer = layerOf(path);
   if (layer?.isPortable !== true && layer?.name !== 'protocols on Node') return [];
-  // A plug-in adds its words once, when it is loaded. They never change a run.
-  if (path === 'reports/plugin.ts') return [];
   return tree.statements.filter(ts.isVariableStatement).flatMap(({ declarationList: list }) => {
     const isConstant = (list.flags & ts.NodeFlags.Const) !== 0;
     return list.declarations

@@ -1,6 +1,5 @@
-/** What the plug-in adds to the catalogue of a scenario on this computer: the race finder, with its hooks for findings and sweeps. */
+/** What the plug-in adds to the catalogue of a scenario on this computer: the race finder, with its hooks for findings, sweeps and reports. */
 
-import { reportPlugins } from '../reports/plugin.ts';
 import { plugins as inBrowsers } from './catalogue.ts';
 import { reportPlugin } from './reports/plugin.ts';
 import { findingsPlugin, sweepPlugin } from './sweep/plugin.ts';
@@ -12,6 +11,5 @@ export const plugins = inBrowsers.map((plugin) => ({
   ...plugin,
   findings: findingsPlugin,
   sweeps: sweepPlugin,
+  reports: reportPlugin,
 }));
-
-reportPlugins.push(reportPlugin);

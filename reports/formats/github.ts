@@ -77,7 +77,9 @@ function annotations(result: Result): string {
     const { title, headline, state, renamed } = groupOf(result, finding);
     const advice = renamed === undefined ? '' : `\n${renameText(renamed.from, renamed.command)}`;
     const whole = `${sweep.scenario}\n${findingText(result, finding, plainStyle)}${advice}`;
-    const heading = requestHeadlineOf(violationsOf(finding)[0]!) ? headline.split('; ')[0]! : title;
+    const heading = requestHeadlineOf(violationsOf(finding)[0]!, result.plugins)
+      ? headline.split('; ')[0]!
+      : title;
     return (finding.locations ?? [location])
       .slice(0, linesMax)
       .map((place, at) =>
@@ -156,7 +158,7 @@ function findingsTable(report: Report): string[] {
 
 function details(report: Report, result: Result): string[] {
   const [run] = runsOf({ ...report, results: [result] });
-  const diagram = result.findings.some((finding) => requestTable(finding))
+  const diagram = result.findings.some((finding) => requestTable(finding, result.plugins))
     ? undefined
     : run && mermaidDiagram(run);
   return [

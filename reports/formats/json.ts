@@ -24,7 +24,7 @@ import {
   statusOf,
 } from '../result.ts';
 import type { Reporter } from '../style.ts';
-import { reasonText } from '../words/reasons.ts';
+import { reasonText, sweepReasonText } from '../words/reasons.ts';
 
 export const reportSchemaVersion = 1;
 
@@ -111,11 +111,6 @@ const pick = <T, Name extends keyof T>(value: T, ...names: Name[]) =>
     names.flatMap((name) => (value[name] === undefined ? [] : [[name, value[name]]])),
   ) as Pick<T, Name>;
 
-const withMessage = <R extends RunReason | SweepReason>(reason: R): R & Worded => ({
-  ...reason,
-  message: reasonText(reason),
-});
-
 export const jsonReporter: Reporter = {
   name: 'json',
   about: 'one JSON object at the end, for programs',
@@ -179,7 +174,7 @@ function jsonResult(scenario: string, outcome: Outcome, expected: boolean): Json
       'processes',
     ),
     violations: outcome.violations.map((violation) => pick(violation, 'check', 'message', 'atUs', 'cause')),
-    reasons: outcome.reasons.map(withMessage),
+    reasons: outcome.reasons.map((reason) => ({ ...reason, message: reasonText(reason) })),
     ...pick(outcome, 'checks', 'operations', 'exercised'),
     ...(outcome.methodResults && { methodResults: withoutScripts(outcome.methodResults) }),
     ...pick(
@@ -263,7 +258,7 @@ export function jsonSweep(result: Result): JsonSweep {
   return {
     ...pick(sweep, 'scenario', 'file', 'verdict'),
     expected: sweep.expected && isGood(statusOf(result)),
-    reasons: sweep.reasons.map(withMessage),
+    reasons: sweep.reasons.map((reason) => ({ ...reason, message: sweepReasonText(reason, result.plugins) })),
     ...pick(
       sweep,
       'checks',

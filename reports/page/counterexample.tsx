@@ -12,6 +12,7 @@ import { capitalized, withFullStop } from '../words/sentences.ts';
 import { drawnSettingTexts, neededSettingTexts } from '../words/settings.ts';
 import { Board } from './board.tsx';
 import type { PageRun } from './data.ts';
+import { usePlugins } from './plugin.ts';
 import { RequestsView } from './requests.tsx';
 import { CommandLine, Named } from './text.tsx';
 
@@ -26,7 +27,7 @@ export function CounterexampleView({
   readonly onTry: ((fault: number) => void) | undefined;
 }) {
   const hosts = run.run?.hosts.map(({ host }) => host) ?? [];
-  const table = requestTable(run);
+  const table = requestTable(run, usePlugins());
   const drawn = drawnSettingTexts(run);
   return (
     <>
@@ -69,6 +70,7 @@ export function CounterexampleView({
 }
 
 function Verdict({ run, hosts }: { readonly run: PageRun; readonly hosts: readonly string[] }) {
+  const plugins = usePlugins();
   // The counterexample belongs to the smallest run, whose violation has other times and values.
   const last = run.counterexample?.steps.at(-1);
   const violation = last?.type === 'violation' ? last.violation : run.violations[0];
@@ -87,10 +89,10 @@ function Verdict({ run, hosts }: { readonly run: PageRun; readonly hosts: readon
       </section>
     );
   }
-  if ((requestHeadlineOf(violation) ?? violation.cause?.kind) !== undefined) {
-    const [headline, ...rest] = violationText(violation).split('; ');
+  if ((requestHeadlineOf(violation, plugins) ?? violation.cause?.kind) !== undefined) {
+    const [headline, ...rest] = violationText(violation, plugins).split('; ');
     const detail = rest.join('; ');
-    const lines = conflictingLines(run).map(packageRelativeText);
+    const lines = conflictingLines(run, plugins).map(packageRelativeText);
     return (
       <>
         <h1 class="headline">
@@ -105,7 +107,7 @@ function Verdict({ run, hosts }: { readonly run: PageRun; readonly hosts: readon
     );
   }
   const guarantee = run.counterexample?.guarantee;
-  const { name, sentence } = headlineOf(violation);
+  const { name, sentence } = headlineOf(violation, plugins);
   return (
     <section class="verdict failed">
       <h1>

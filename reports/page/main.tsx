@@ -17,6 +17,7 @@ import { StoryView } from './lesson/story-view.tsx';
 import { LessonView } from './lesson/view.tsx';
 import { ServerSimulation } from './live/server-simulation.ts';
 import { OperationsView } from './operations.tsx';
+import { type PagePlugin, PagePlugins } from './plugin.ts';
 import { type PageRoute, readRoute, type View, writeRoute } from './route.ts';
 import type { Simulation } from './simulation.ts';
 import { SweepView } from './sweep.tsx';
@@ -307,5 +308,12 @@ function ScenarioView({ run: { file, run, shrunk } }: { readonly run: PageRun })
   );
 }
 
-const data: PageData = await (await embedded('data')).json();
-render(<App data={data} />, document.getElementById('page')!);
+export async function showPage(plugins: readonly PagePlugin[]): Promise<void> {
+  const data: PageData = await (await embedded('data')).json();
+  render(
+    <PagePlugins.Provider value={plugins}>
+      <App data={data} />
+    </PagePlugins.Provider>,
+    document.getElementById('page')!,
+  );
+}

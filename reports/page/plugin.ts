@@ -1,11 +1,13 @@
-/** What a plug-in can add to the page. The build makes the page call `addViews` of its `page/index.tsx` first. */
+/** What a plug-in can add to the page. The build hands the `pagePlugin` of its `page/index.tsx` to `showPage`. */
 
-import type { ComponentChildren } from 'preact';
+import { type ComponentChildren, createContext } from 'preact';
+import { useContext } from 'preact/hooks';
 import type { PluginData } from '../../sim/engine/index.ts';
+import type { PluginWords } from '../words/plugin.ts';
 
 export { CommandLine } from './text.tsx';
 
-export interface PagePlugin {
+export interface PagePlugin extends PluginWords {
   /** The sections for `RequestTable.comparison`: above the requests, and below their code. */
   comparisonViews(comparison: PluginData): {
     readonly above?: ComponentChildren;
@@ -19,5 +21,6 @@ export interface PagePlugin {
   };
 }
 
-/** A plug-in adds itself when it is loaded. */
-export const pagePlugins: PagePlugin[] = [];
+export const PagePlugins = createContext<readonly PagePlugin[]>([]);
+
+export const usePlugins = (): readonly PagePlugin[] => useContext(PagePlugins);

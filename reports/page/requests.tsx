@@ -3,13 +3,14 @@
 import { type ConflictMark, listingsOf, type RequestRow, type RequestTable } from '../requests/table.ts';
 import { packageRelativeText, shortLocationText } from '../words/locations.ts';
 import { capitalized } from '../words/sentences.ts';
-import { pagePlugins } from './plugin.ts';
+import { usePlugins } from './plugin.ts';
 import { seconds } from './text.tsx';
 
 type Props = { readonly table: RequestTable };
 
 export function RequestsView({ table }: Props) {
-  const { above, below } = (table.comparison && pagePlugins[0]?.comparisonViews(table.comparison)) ?? {};
+  const [plugin] = usePlugins();
+  const { above, below } = (table.comparison && plugin?.comparisonViews(table.comparison)) ?? {};
   return (
     <>
       <Advice table={table} />

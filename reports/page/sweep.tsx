@@ -6,7 +6,7 @@ import { spoken } from '../style.ts';
 import { occurrenceText, standingText } from '../terminal/findings.ts';
 import { metricName, metricValue } from '../words/metrics.ts';
 import type { PageOutcome, PageSweep } from './data.ts';
-import { pagePlugins } from './plugin.ts';
+import { usePlugins } from './plugin.ts';
 import { writeRoute } from './route.ts';
 import { CommandLine } from './text.tsx';
 import { Unexecuted } from './unexecuted.tsx';
@@ -52,7 +52,8 @@ export function SweepView({ sweeps }: { readonly sweeps: readonly PageSweep[] })
 function Sweep({ sweep }: { readonly sweep: PageSweep }) {
   const { scenario, status, seeds, outcomes, findings, reasons, medians, sometimes, advice, hidesSeeds } =
     sweep;
-  const { above, below, last } = (sweep.details && pagePlugins[0]?.sweepViews(sweep.details)) ?? {};
+  const [plugin] = usePlugins();
+  const { above, below, last } = (sweep.details && plugin?.sweepViews(sweep.details)) ?? {};
   return (
     <section class={`sweep ${status}`} aria-label={scenario}>
       <h2>

@@ -11,11 +11,12 @@ import type {
 } from '../../sim/engine/index.ts';
 import { locationText } from '../../sim/engine/source-location.ts';
 import type { Crash } from '../../sim/http/evidence.ts';
-import { askPlugins } from '../plugin.ts';
 import type { ReportedFinding, SourceExcerpt } from '../result.ts';
 import { answerText, invocationText, stepText } from '../words/counterexample.ts';
 import { packageRelative, packageRelativeText } from '../words/locations.ts';
 import { crashFix, duplicateFix, remedyFor } from '../words/patterns.ts';
+import type { PluginWords } from '../words/plugin.ts';
+import { askPlugins } from '../words/plugin.ts';
 import { repetitionText } from '../words/slice.ts';
 import { briefly, outcomeText, placeText, queryText, roleNote } from '../words/statements.ts';
 import { effectTexts } from '../words/stores.ts';
@@ -83,16 +84,16 @@ type Statement = TraceEventOf<'statement'>;
 const statementOf = (step: CounterexampleStep): Statement | undefined =>
   step.type === 'event' && step.event.type === 'statement' ? step.event : undefined;
 
-const isInjectedFault = (event: TraceEvent): boolean =>
-  event.type === 'log' && askPlugins((plugin) => plugin.faultText(event)) !== undefined;
+const isInjectedFault = (event: TraceEvent, plugins?: readonly PluginWords[]): boolean =>
+  event.type === 'log' && askPlugins(plugins, (plugin) => plugin.faultText(event)) !== undefined;
 
 const roleOf = (step: CounterexampleStep) => (step.type === 'event' ? step.role : undefined);
 
 const distinct = <T>(values: readonly T[]): T[] => [...new Set(values)];
 
 /** The lines of the user's code whose statements conflict, or else the lines that sent the responses: `api.ts:12`. */
-export function conflictingLines(finding: Explainable): SourceLocation[] {
-  const { marks = [], rows = [] } = requestTable(finding) ?? {};
+export function conflictingLines(finding: Explainable, plugins?: readonly PluginWords[]): SourceLocation[] {
+  const { marks = [], rows = [] } = requestTable(finding, plugins) ?? {};
   const telling = marks.length > 0 ? marks : rows.filter(({ kind }) => kind === 'response');
   const lines = telling.flatMap(({ where }) => where ?? []);
   return [...new Map(lines.map((where) => [locationText(where), where])).values()];
@@ -122,13 +123,18 @@ export const withShortTokens = (text: string): string =>
   );
 
 /** Undefined if the counterexample is about messages between machines rather than about requests. */
-export function requestTable({ counterexample, sources = {}, guide }: Explainable): RequestTable | undefined {
+export function requestTable(
+  { counterexample, sources = {}, guide }: Explainable,
+  plugins?: readonly PluginWords[],
+): RequestTable | undefined {
   const { steps = [], pattern } = counterexample ?? {};
   const last = steps.at(-1);
   const { evidence }: Partial<Violation> = last?.type === 'violation' ? last.violation : {};
   const part =
-    last?.type === 'violation' ? askPlugins((plugin) => plugin.tablePartOf(last.violation)) : undefined;
-  const remedy = pattern === undefined ? undefined : remedyFor(pattern);
+    last?.type === 'violation'
+      ? askPlugins(plugins, (plugin) => plugin.tablePartOf(last.violation))
+      : undefined;
+  const remedy = pattern === undefined ? undefined : remedyFor(pattern, plugins);
   const statements = steps.flatMap((step) => statementOf(step) ?? []);
   if (statements.length === 0 && part === undefined && pattern === undefined) return undefined;
 
@@ -206,9 +212,9 @@ export function requestTable({ counterexample, sources = {}, guide }: Explainabl
             kind: step.type === 'event' && ['expiry', 'push'].includes(step.event.type) ? 'store' : 'other',
             isFailure:
               step.type === 'event' &&
-              (['kill', 'fault', 'halt'].includes(step.event.type) || isInjectedFault(step.event)),
+              (['kill', 'fault', 'halt'].includes(step.event.type) || isInjectedFault(step.event, plugins)),
             text:
-              withShortTokens(stepText(step, false)) +
+              withShortTokens(stepText(step, false, plugins)) +
               (step.type === 'operation' && step.alike ? ` (and ${step.alike} more like it)` : ''),
             isWrong,
           };
@@ -245,7 +251,7 @@ export function requestTable({ counterexample, sources = {}, guide }: Explainabl
     const { callers = [] } = statementOf(step)!;
     const where = lineOf(statementOf(step)!, sources);
     const place = where === undefined ? '' : locationText(where);
-    const note = `${columns[owners.indexOf(ownerOf(step)!)]!.name} ${roleNote(roleOf(step)!)}${remedy?.consequences?.[roleOf(step)!] ?? ''}`;
+    const note = `${columns[owners.indexOf(ownerOf(step)!)]!.name} ${roleNote(roleOf(step)!, plugins)}${remedy?.consequences?.[roleOf(step)!] ?? ''}`;
     const caller = callers[callers.map(locationText).indexOf(place) + 1];
     return { note, where, caller: caller && packageRelativeText(caller), source: sources[place] };
   });

@@ -1,7 +1,7 @@
 /** A `RequestTable` for the terminal. */
 
 import { moment } from '../numbers.ts';
-import { reportPlugins } from '../plugin.ts';
+import { pluginsIn } from '../plugin.ts';
 import { type Style, wrapped } from '../style.ts';
 import { packageRelativeText, shortLocationText } from '../words/locations.ts';
 import { listingsOf, type RequestRow, type RequestTable } from './table.ts';
@@ -16,7 +16,7 @@ export function requestLines(table: RequestTable, style: Style): string[] {
   const paragraphs = [
     timeline(table, style),
     sideLines(table, style),
-    ...reportPlugins.flatMap((plugin) =>
+    ...pluginsIn(style).flatMap((plugin) =>
       table.comparison ? plugin.comparisonLines(table.comparison, style) : [],
     ),
     markLines(table, style),

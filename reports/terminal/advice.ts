@@ -3,9 +3,10 @@
 import { didYouMean } from '../../sim/check/names/nearest.ts';
 import type { Outcome, SweepReason, UndeliveredMessage } from '../../sim/engine/index.ts';
 import { protocolsOf, soleProtocol } from '../../sim/engine/scenario/machines/spec.ts';
-import { askPlugins } from '../plugin.ts';
+import { pluginsIn } from '../plugin.ts';
 import type { Result } from '../result.ts';
 import { missingFactsAdvice } from '../words/facts.ts';
+import { askPlugins } from '../words/plugin.ts';
 
 /** With this many seeds, more seeds will not help. */
 const SEEDS_MANY = 1000;
@@ -42,14 +43,14 @@ const recoveryAdvice =
 /** What to do about a reason why a sweep has proved nothing. */
 export function adviceOn(
   reason: SweepReason,
-  result: Pick<Result, 'sweep' | 'scenario' | 'replay'>,
+  result: Pick<Result, 'sweep' | 'scenario' | 'replay' | 'plugins'>,
 ): string | undefined {
   const { sweep, replay } = result;
   const { regression, machines } = result.scenario;
   if (reason.type === 'undelivered') return undeliveredAdvice(reason, sweep);
   if (reason.type === 'interrupted' && (replay || sweep.outcomes.some(({ isCutShort }) => isCutShort)))
     return undefined;
-  const ofPlugin = askPlugins((plugin) => plugin.adviceOn(reason, result));
+  const ofPlugin = askPlugins(pluginsIn(result), (plugin) => plugin.adviceOn(reason, result));
   if (ofPlugin !== undefined) return ofPlugin;
   if (reason.type === 'never-judged')
     return reason.facts.map(({ type, about }) => `'${type}': ${about}`).join(' ');

@@ -49,7 +49,7 @@ export function counterexampleLines(
   shown: Violation | undefined,
   style: Style,
 ): string[] {
-  const table = requestTable(finding);
+  const table = requestTable(finding, style.plugins);
   if (table !== undefined) return requestLines(table, style);
   const { counterexample } = finding;
   if (counterexample === undefined) return [];
@@ -63,7 +63,7 @@ export function counterexampleLines(
   const width = Math.max(0, ...told.map(({ atUs }) => moment(atUs).length));
   const lines = told.map((step) => {
     const at = `${marginOf(suspects.has(step), style)}${style.palette.faint(moment(step.atUs).padStart(width))}  `;
-    const text = withCodeLines(stepText(step, isOverlapping(step, steps)), codeLinesOf(step));
+    const text = withCodeLines(stepText(step, isOverlapping(step, steps), style.plugins), codeLinesOf(step));
     return at + wrapped(text, width + 4, width + 4, style.columns);
   });
   return lines.length === 0 ? [] : [...lines, ...noteLines(counterexample, style)];
@@ -109,7 +109,7 @@ export function drawnCounterexample(finding: Finding, shown: Violation | undefin
   const { counterexample } = finding;
   if (counterexample === undefined) return [];
   // Statements and requests are too long for the lanes of a diagram.
-  const diagram = requestTable(finding) === undefined ? buildDiagram(finding) : undefined;
+  const diagram = requestTable(finding, style.plugins) === undefined ? buildDiagram(finding) : undefined;
   const drawn = diagram === undefined ? [] : diagramLines(diagram, style, suspectStepsOf(counterexample));
   if (drawn.length === 0) return counterexampleLines(finding, shown, style);
   const violation = { check: counterexample.check, steps: counterexample.steps.slice(-1) };

@@ -1,9 +1,11 @@
 /** A failure explained in full, as `skerry replay` and the verbose report show it. */
+
 import type { Finding } from '../../sim/engine/index.ts';
 import type { Replay } from '../result.ts';
 import { indented, type Style, wrapped } from '../style.ts';
 import { decisionTexts } from '../words/decisions.ts';
 import { fateText } from '../words/fate.ts';
+import type { PluginWords } from '../words/plugin.ts';
 import { drawnCounterexample, settingLines, violationsOf } from './counterexample.ts';
 import { givenUpNote, neededFaultLines, sizes } from './shrunk.ts';
 
@@ -49,8 +51,12 @@ function formatHeading({ shrunk }: Finding): string {
  * How a replay compares with what was recorded or expected. Undefined if that goes without saying.
  * @param check the one that is violated now
  */
-export function formatReplay({ fate, isExpected }: Replay, check: string | undefined): string | undefined {
-  if (fate !== undefined) return fateText(fate);
+export function formatReplay(
+  { fate, isExpected }: Replay,
+  check: string | undefined,
+  plugins?: readonly PluginWords[],
+): string | undefined {
+  if (fate !== undefined) return fateText(fate, plugins);
   if (!isExpected) return undefined;
   return check === undefined
     ? 'the scenario expects a failure, but this seed does not show it'

@@ -7,6 +7,7 @@ import { printableLines } from '../printable.ts';
 import type { ReportedFinding } from '../result.ts';
 import { plainStyle } from '../style.ts';
 import { violationText } from '../words/anomalies/violation.ts';
+import type { PluginWords } from '../words/plugin.ts';
 import { reasonText, undeliveredText } from '../words/reasons.ts';
 import { unsupportedText } from '../words/unsupported.ts';
 import { briefExplanationLines, failedChecksText } from './failure.ts';
@@ -32,11 +33,12 @@ export interface TestFailure {
   readonly values?: readonly string[] | undefined;
   /** Leaves out the violations, which the error of the test has stated already. */
   readonly isStated?: boolean;
+  readonly plugins?: readonly PluginWords[] | undefined;
 }
 
 /** One failing seed. */
 export function testFailureText(failure: TestFailure): string {
-  const { name, finding, seeds, commands, isStated = false } = failure;
+  const { name, finding, seeds, commands, plugins, isStated = false } = failure;
   const { outcome, shrunk, file, page } = finding;
   const { nondeterminismSource: source, unsupported, reasons, verdict } = outcome;
   const { violations } = shrunk?.outcome ?? outcome;
@@ -46,7 +48,7 @@ export function testFailureText(failure: TestFailure): string {
   const of = seeds > 1 ? ` (one of ${seeds})` : '';
   const seedText = `seed ${outcome.seed}${of} ${source === undefined ? result : 'is not deterministic'}`;
   const [violation] = source !== undefined || unsupported !== undefined || isStated ? [] : violations;
-  const lines = [`${name}: ${violation === undefined ? seedText : violationText(violation)}`];
+  const lines = [`${name}: ${violation === undefined ? seedText : violationText(violation, plugins)}`];
   if (source !== undefined) {
     const where = source.where === undefined ? '' : `, in ${locationText(source.where)}`;
     lines.push(`  ${source.host} used ${source.what}${where}: ${source.instead}`);
@@ -54,7 +56,7 @@ export function testFailureText(failure: TestFailure): string {
     lines.push(`  ${unsupportedText(unsupported)}`, `  ${unsupported.instead}`);
   } else {
     lines.push(...(failure.values ?? []).map((value) => `  drawn: ${value}`));
-    lines.push(...briefExplanationLines(finding, plainStyle));
+    lines.push(...briefExplanationLines(finding, { ...plainStyle, plugins }));
     const origin = [
       ...(violation === undefined
         ? []

@@ -7,7 +7,7 @@ import { neverDelivered } from '../../sim/engine/search/undelivered.ts';
 import { locationText } from '../../sim/engine/source-location.ts';
 import { hasBrokenClient } from '../../sim/engine/verdict/reason.ts';
 import { compact, counted, duration, formatSeeds, grouped, moment, virtual } from '../numbers.ts';
-import { askPlugins, reportPlugins } from '../plugin.ts';
+import { pluginsIn } from '../plugin.ts';
 import {
   countViolations,
   isNew,
@@ -30,7 +30,8 @@ import { gradingText } from '../words/maelstrom.ts';
 import { missingFeaturesByEffect } from '../words/missing-features.ts';
 import { outageLines } from '../words/outages.ts';
 import { caveatTexts, heldText, triedText, warningTexts } from '../words/pass.ts';
-import { idleFaultText, reasonText, undeliveredText } from '../words/reasons.ts';
+import { askPlugins } from '../words/plugin.ts';
+import { idleFaultText, reasonText, sweepReasonText, undeliveredText } from '../words/reasons.ts';
 import { withFullStop } from '../words/sentences.ts';
 import { hasOwnAccount, shownLines } from '../words/shown.ts';
 import { fixedTimesLines, localhostLines, thinPassLines } from '../words/treatment.ts';
@@ -59,7 +60,7 @@ export function resultText(result: Result, given: Style): string {
   const { coverage, explored, outcomes } = result.sweep;
   // This shard got none of the scenario's seeds, so there is nothing to report.
   if (outcomes.length === 0 && result.origin?.asked.some(({ shard }) => shard !== undefined)) return '';
-  const style = result.replay === undefined ? given : { ...given, isExplained: true };
+  const style = { ...given, plugins: result.plugins, ...(result.replay && { isExplained: true }) };
   const { faint, caution } = style.palette;
   const status = statusOf(result);
   // A result without a verdict keeps every clue.
@@ -74,7 +75,7 @@ export function resultText(result: Result, given: Style): string {
     ...(status === 'passed'
       ? coveredLines(result).map((line, at) => indented(line, style, at > 0 ? faint : undefined))
       : []),
-    ...reportPlugins.flatMap((plugin) => plugin.caveatLines(result, style)),
+    ...pluginsIn(result).flatMap((plugin) => plugin.caveatLines(result, style)),
     ...outcomes.flatMap(({ idleFault }) =>
       idleFault ? [indented(idleFaultText(idleFault), style, faint)] : [],
     ),
@@ -89,7 +90,7 @@ export function resultText(result: Result, given: Style): string {
       : coverageLines(coverage, style)),
     ...(style.isBrief && status === 'passed'
       ? []
-      : reportPlugins.flatMap((plugin) => plugin.closingLines(result, style))),
+      : pluginsIn(result).flatMap((plugin) => plugin.closingLines(result, style))),
   );
 }
 
@@ -189,7 +190,7 @@ function found(result: Result, style: Style): string {
   // The author of a scenario that fails on purpose knows what its bug is.
   const about = result.scenario.about.trim();
   return lines(
-    headLine(sign, `Fails as expected. ${sentenceOf(first) ?? ''}`.trim(), result, style),
+    headLine(sign, `Fails as expected. ${sentenceOf(first, style) ?? ''}`.trim(), result, style),
     about === '' ? '' : indented(`about: ${about}`, style),
     ...explanationLines(first, style),
     ...closingLines(result, first, style),
@@ -198,9 +199,9 @@ function found(result: Result, style: Style): string {
 }
 
 /** The anomaly and the sentence of the first violation, with a full stop. */
-function sentenceOf(finding: ReportedFinding): string | undefined {
+function sentenceOf(finding: ReportedFinding, style: Style): string | undefined {
   const [violation] = violationsOf(finding);
-  return violation && withFullStop(violationText(violation));
+  return violation && withFullStop(violationText(violation, style.plugins));
 }
 
 function failed(result: Result, style: Style): string {
@@ -208,17 +209,19 @@ function failed(result: Result, style: Style): string {
   const { palette } = style;
   const sign = palette.bad('✗');
   if (sweep.verdict !== 'failed') {
-    const reasons = sweep.reasons.map((reason) => indented(reasonText(reason), style, palette.bad));
+    const reasons = sweep.reasons.map((reason) =>
+      indented(sweepReasonText(reason, style.plugins), style, palette.bad),
+    );
     return lines(`${sign} ${summary(result, style)}`, ...reasons, ...advice(result, style));
   }
   const shown = findings.filter((finding) => finding.cause === undefined || isNew(result.scenario, finding));
   const blocks = shown.map((finding, index) => {
     const mark = finding.outcome.verdict === 'inconclusive' ? palette.caution('?') : sign;
     const paint = isNew(result.scenario, finding) ? palette.bad : palette.caution;
-    const head = headLine(mark, sentenceOf(finding) ?? 'Inconclusive.', result, style, paint);
+    const head = headLine(mark, sentenceOf(finding, style) ?? 'Inconclusive.', result, style, paint);
     const isAlike = shown
       .slice(0, index)
-      .some((earlier) => reportPlugins.some((plugin) => plugin.isRepetition(earlier, finding)));
+      .some((earlier) => pluginsIn(result).some((plugin) => plugin.isRepetition(earlier, finding)));
     return lines(
       `${index === 0 ? '' : '\n'}${head}`,
       ...bodyLines(result, isAlike ? { ...finding, counterexample: undefined } : finding, style),
@@ -235,9 +238,10 @@ function failed(result: Result, style: Style): string {
 }
 
 /** What happened, how it came about, and how to see it again. */
-export function findingText(result: Result, finding: ReportedFinding, style: Style): string {
+export function findingText(result: Result, finding: ReportedFinding, given: Style): string {
+  const style = { ...given, plugins: result.plugins };
   const { bad, caution } = style.palette;
-  const sentence = sentenceOf(finding);
+  const sentence = sentenceOf(finding, style);
   const head = sentence && indented(sentence, style, isNew(result.scenario, finding) ? bad : caution);
   return lines(head ?? '', ...bodyLines(result, finding, style));
 }
@@ -247,7 +251,7 @@ function bodyLines(result: Result, finding: ReportedFinding, style: Style): stri
   const { bad, caution } = style.palette;
   const further = style.isExplained ? violationsOf(finding).slice(1) : [];
   return [
-    ...further.map((violation) => indented(violationText(violation), style, bad)),
+    ...further.map((violation) => indented(violationText(violation, style.plugins), style, bad)),
     ...finding.outcome.reasons.map((reason) => indented(reasonText(reason), style, caution)),
     ...explanationLines(finding, style),
     ...unhealthyLines(finding.run?.outcome ?? finding.outcome, style),
@@ -265,7 +269,7 @@ const explanationLines = (finding: ReportedFinding, style: Style): string[] =>
 function closingLines(result: Result, finding: ReportedFinding, style: Style): string[] {
   const { outcome, shrunk, seeds = 1, page, replay, file } = finding;
   const { length: runs } = result.sweep.outcomes;
-  const note = askPlugins((plugin) => plugin.seedNote(outcome.seed));
+  const note = askPlugins(pluginsIn(result), (plugin) => plugin.seedNote(outcome.seed));
   const origin = [
     `seed ${outcome.seed}${note === undefined ? '' : ` (${note})`}${failedChecksText(finding)}`,
     ...(runs > 1 ? [`found in ${grouped(seeds)} of ${counted(runs, 'run')}`] : []),
@@ -285,7 +289,9 @@ function inconclusive(result: Result, style: Style): string {
   const { caution } = style.palette;
   return lines(
     `${caution('?')} ${summary(result, style)}`,
-    ...result.sweep.reasons.map((reason) => indented(`inconclusive: ${reasonText(reason)}`, style, caution)),
+    ...result.sweep.reasons.map((reason) =>
+      indented(`inconclusive: ${sweepReasonText(reason, style.plugins)}`, style, caution),
+    ),
     ...guaranteeLines(result, style),
     ...undelivered(result, style),
     ...unhealthyLines(
@@ -400,7 +406,7 @@ const name = ({ sweep }: Result, style: Style): string =>
   style.palette.strong(sweep.scenario.padEnd(style.nameWidth));
 
 function replayLine({ replay, sweep }: Result, style: Style): string {
-  const text = replay && formatReplay(replay, sweep.outcomes[0]?.violations[0]?.check);
+  const text = replay && formatReplay(replay, sweep.outcomes[0]?.violations[0]?.check, style.plugins);
   return text === undefined ? '' : indented(text, style);
 }
 
@@ -411,7 +417,7 @@ const next = (label: string, what: string | undefined, { palette }: Style): stri
 const formatReasons = ({ sweep, scenario }: Result, style: Style): string[] =>
   sweep.reasons
     .filter(({ type }) => scenario.expect.verdict === 'failed' || type === 'missing-shards')
-    .map((reason) => indented(reasonText(reason), style));
+    .map((reason) => indented(sweepReasonText(reason, style.plugins), style));
 
 const advice = (result: Result, style: Style): string[] =>
   adviceFor(result).map((sentence) => indented(sentence, style, style.palette.faint));
@@ -431,7 +437,7 @@ function cutShort(result: Result, style: Style): string {
   const { stopped, sweep, seedsAsked } = result;
   const finished = sweep.outcomes.filter(({ isCutShort }) => !isCutShort).length;
   if (stopped === undefined || finished >= seedsAsked) return '';
-  const ofPlugins = reportPlugins.flatMap((plugin) => plugin.stoppedLines(result));
+  const ofPlugins = pluginsIn(result).flatMap((plugin) => plugin.stoppedLines(result));
   // A finding says among how many runs it was found.
   if (stopped === 'bail' && result.findings.length > 0 && !sweep.abandoned && ofPlugins.length === 0)
     return '';

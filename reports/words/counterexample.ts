@@ -3,20 +3,25 @@
 import { isFileCall } from '../../sim/engine/explain/notes.ts';
 import type { CounterexampleStep, Operation, TraceEventOf } from '../../sim/engine/index.ts';
 import { counted, span } from '../numbers.ts';
-import { askPlugins } from '../plugin.ts';
 import { faultBegan, faultEnded, listed } from './faults.ts';
 import { lockPauseText } from './lock-pauses.ts';
 import { bytesText, fieldsText, lossTexts, messageText } from './messages.ts';
+import type { PluginWords } from './plugin.ts';
+import { askPlugins } from './plugin.ts';
 import { briefFieldsText, repetitionText, sliceStepText } from './slice.ts';
 import { briefly, sessionText, statementText } from './statements.ts';
 import { effectTexts, expiryText, pushText } from './stores.ts';
 import { valueText } from './values.ts';
 
 /** @param isOverlapping of an operation: see `operationText` */
-export function stepText(step: CounterexampleStep, isOverlapping = true): string {
+export function stepText(
+  step: CounterexampleStep,
+  isOverlapping = true,
+  plugins?: readonly PluginWords[],
+): string {
   switch (step.type) {
     case 'event':
-      return eventText(step) + repetitionText(step.repetition);
+      return eventText(step, plugins) + repetitionText(step.repetition);
     case 'recovery':
       return recoveryText(step);
     case 'packet':
@@ -30,7 +35,10 @@ export function stepText(step: CounterexampleStep, isOverlapping = true): string
   }
 }
 
-function eventText(step: Extract<CounterexampleStep, { type: 'event' }>): string {
+function eventText(
+  step: Extract<CounterexampleStep, { type: 'event' }>,
+  plugins?: readonly PluginWords[],
+): string {
   const { event, boot, copies, missed, lastedUs, others = [] } = step;
   const hosts = [...others, event.host ?? ''].sort();
   const back = boot && backText(boot, boot.atUs - step.atUs);
@@ -55,7 +63,7 @@ function eventText(step: Extract<CounterexampleStep, { type: 'event' }>): string
       return pushText(event, copies);
     case 'log':
       return (
-        askPlugins((plugin) => plugin.faultText(event)) ??
+        askPlugins(plugins, (plugin) => plugin.faultText(event)) ??
         `${hosts.join(', ')}: ${lockPauseText(event) ?? logText(event)}`
       );
     case 'fact': {

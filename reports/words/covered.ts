@@ -2,7 +2,7 @@
 
 import { timingsIn } from '../../sim/engine/search/timings.ts';
 import { counted } from '../numbers.ts';
-import { reportPlugins } from '../plugin.ts';
+import { pluginsIn } from '../plugin.ts';
 import type { Result } from '../result.ts';
 import { abridged } from './lists.ts';
 
@@ -28,7 +28,7 @@ export function coveredLines(result: Result, isOnPage = false): string[] {
     const saved = `covered: the saved run, and ${counted(timings, 'other timing')} of its operations and faults`;
     return [saved, ...skipped];
   }
-  const ofPlugins = reportPlugins.flatMap((plugin) => plugin.coveredLines(result, isOnPage));
+  const ofPlugins = pluginsIn(result).flatMap((plugin) => plugin.coveredLines(result, isOnPage));
   if (ofPlugins.length > 0) return ofPlugins;
   const neglected = neglectedText(result);
   return neglected === undefined ? skipped : [`not covered: ${neglected}`];

@@ -1,7 +1,9 @@
 /** What has become of a saved failure, in one sentence. */
+
 import { counted } from '../numbers.ts';
 import type { FailureFate, RepeatedRun } from '../result.ts';
-import { reasonText } from './reasons.ts';
+import type { PluginWords } from './plugin.ts';
+import { sweepReasonText } from './reasons.ts';
 
 const stillFails: Readonly<Record<RepeatedRun, string>> = {
   shrunk: 'it still fails in the same way',
@@ -19,7 +21,10 @@ const runNames: Readonly<Record<RepeatedRun, string>> = {
 
 const cannotTell = 'cannot tell whether it is fixed';
 
-export function fateText({ sighting, run, timings, seeds, reason }: FailureFate): string {
+export function fateText(
+  { sighting, run, timings, seeds, reason }: FailureFate,
+  plugins?: readonly PluginWords[],
+): string {
   const gone = `the saved failure no longer happens, nor does it with ${counted(timings, 'other timing')}`;
   const other = run === 'search' ? 'another seed of its scenario' : 'the original run';
   switch (sighting) {
@@ -46,6 +51,6 @@ export function fateText({ sighting, run, timings, seeds, reason }: FailureFate)
     case 'undecided':
       return reason?.type === 'interrupted'
         ? `${cannotTell}: ${run === 'search' ? `${gone}, but ` : ''}${runNames[run]} was interrupted`
-        : `${cannotTell}: ${runNames[run]} was inconclusive${reason ? `: ${reasonText(reason)}` : ''}`;
+        : `${cannotTell}: ${runNames[run]} was inconclusive${reason ? `: ${sweepReasonText(reason, plugins)}` : ''}`;
   }
 }

@@ -3,7 +3,8 @@
 import { isFatal } from '../../sim/engine/verdict/fatal-errors.ts';
 import type { Crash } from '../../sim/http/evidence.ts';
 import type { RequestPattern } from '../../sim/http/explain/patterns.ts';
-import { askPlugins, type Remedy } from '../plugin.ts';
+import type { PluginWords } from './plugin.ts';
+import { askPlugins, type Remedy } from './plugin.ts';
 
 const remedies: Readonly<Record<RequestPattern, Remedy>> = {
   deadlock: {
@@ -85,8 +86,8 @@ const remedies: Readonly<Record<RequestPattern, Remedy>> = {
 };
 
 /** Undefined if the plug-in that has named the pattern is not loaded. */
-export const remedyFor = (pattern: string): Remedy | undefined =>
-  remedies[pattern as RequestPattern] ?? askPlugins((plugin) => plugin.remedies[pattern]);
+export const remedyFor = (pattern: string, plugins?: readonly PluginWords[]): Remedy | undefined =>
+  remedies[pattern as RequestPattern] ?? askPlugins(plugins, (plugin) => plugin.remedies[pattern]);
 
 /** The fix for a request that a unique constraint has stopped. */
 export const duplicateFix =

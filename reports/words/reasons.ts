@@ -1,12 +1,22 @@
 /** Why a verdict is inconclusive or unexpected, in words. */
 
+import { isPluginData } from '../../sim/check/evidence.ts';
 import type { PluginData, RunReason, SweepReason, UndeliveredMessage } from '../../sim/engine/index.ts';
 import { locationText } from '../../sim/engine/source-location.ts';
 import { counted, duration, grouped, moment, percent, virtual } from '../numbers.ts';
-import { askPlugins } from '../plugin.ts';
 import { missingFactsText } from './facts.ts';
 import { listed } from './faults.ts';
 import { abridged } from './lists.ts';
+import type { PluginWords } from './plugin.ts';
+import { askPlugins } from './plugin.ts';
+
+/** For a reason of a sweep, which may be that of a plug-in. */
+export const sweepReasonText = (
+  reason: RunReason | SweepReason,
+  plugins: readonly PluginWords[] | undefined,
+): string =>
+  (isPluginData(reason) ? askPlugins(plugins, (plugin) => plugin.reasonText(reason)) : undefined) ??
+  reasonText(reason);
 
 export function reasonText(reason: RunReason | SweepReason): string {
   switch (reason.type) {
@@ -149,7 +159,7 @@ export function reasonText(reason: RunReason | SweepReason): string {
     case 'other-check':
       return `seed ${reason.seed} violated ${reason.check} instead of ${reason.expected}`;
     default:
-      return askPlugins((plugin) => plugin.reasonText(reason satisfies PluginData)) ?? reason.type;
+      return (reason satisfies PluginData).type;
   }
 }
 

@@ -1,7 +1,9 @@
 /** The sentences of a page, which must treat the names of machines differently from other words. */
+
 import type { CounterexampleStep } from '../../sim/engine/index.ts';
 import { stepText } from './counterexample.ts';
 import { plainOperation } from './plain.ts';
+import type { PluginWords } from './plugin.ts';
 
 /** The first letter becomes a capital, unless it belongs to the name of a machine. */
 export function capitalized(text: string, names: readonly string[] = []): string {
@@ -19,10 +21,14 @@ export function partsOfSentence(text: string, names: readonly string[]): { text:
   });
 }
 
-export function stepSentence(step: CounterexampleStep, names: readonly string[]): string {
+export function stepSentence(
+  step: CounterexampleStep,
+  names: readonly string[],
+  plugins?: readonly PluginWords[],
+): string {
   // The reader has just read how the guarantee was violated.
   if (step.type === 'violation') return 'This violates the guarantee.';
-  if (step.type !== 'operation') return capitalized(stepText(step), names);
+  if (step.type !== 'operation') return capitalized(stepText(step, true, plugins), names);
   // No arrow shows on which machine a client has called a function.
   const { by } = step.operation.answer ?? {};
   const text = plainOperation(step.operation);

@@ -5,7 +5,7 @@ import type { FaultKind, Outcome, Scenario } from '../../sim/engine/index.ts';
 import { systemKindOf } from '../../sim/engine/scenario/kind.ts';
 import { isBranch, nearMissOf } from '../../sim/engine/search/seed.ts';
 import { counted, duration, grouped } from '../numbers.ts';
-import { reportPlugins } from '../plugin.ts';
+import { pluginsIn } from '../plugin.ts';
 import type { Result } from '../result.ts';
 import { assumedTexts } from './assumptions.ts';
 import { attackTexts } from './attacks.ts';
@@ -39,7 +39,7 @@ const kindsTried = ({ scenario, sweep }: Result): FaultKind[] =>
 /** Whether a pass has an account of its own, as regression tests, explorations and search methods have, or needs none, like a replay. */
 export const hasOwnAccount = (result: Result): boolean =>
   (result.replay ?? result.scenario.regression ?? result.sweep.explored) !== undefined ||
-  reportPlugins.some((plugin) => plugin.hasAccountOf(result));
+  pluginsIn(result).some((plugin) => plugin.hasAccountOf(result));
 
 /** The long account of a pass: lines that each begin with a label, and then the checks that are on offer. Empty if it has its own. */
 export function shownLines(result: Result): string[] {

@@ -2,9 +2,10 @@
 
 import type { StatementRole, TraceEventOf } from '../../sim/engine/index.ts';
 import { moment } from '../numbers.ts';
-import { askPlugins } from '../plugin.ts';
 import { cut } from '../printable.ts';
 import { packageRelativeText } from './locations.ts';
+import type { PluginWords } from './plugin.ts';
+import { askPlugins } from './plugin.ts';
 
 const lengthMax = 240;
 
@@ -16,8 +17,8 @@ const roleNotes: Readonly<Record<StatementRole, string>> = {
 };
 
 /** What a statement with this role does. */
-export const roleNote = (role: StatementRole): string =>
-  roleNotes[role] ?? askPlugins((plugin) => plugin.roleNotes[role]) ?? role;
+export const roleNote = (role: StatementRole, plugins?: readonly PluginWords[]): string =>
+  roleNotes[role] ?? askPlugins(plugins, (plugin) => plugin.roleNotes[role]) ?? role;
 
 /** `update stock set n = $1 [4] → UPDATE 1  (api.ts:12)`. */
 export function statementText(statement: TraceEventOf<'statement'>): string {

@@ -12,13 +12,18 @@ import { listed } from './faults.ts';
 import { packageRelativeText } from './locations.ts';
 import { messageName } from './messages.ts';
 import { plainFact } from './plain-facts.ts';
+import type { PluginWords } from './plugin.ts';
 import { capitalized, stepSentence } from './sentences.ts';
 import { briefFieldsText, briefLossTexts, briefText, type Exchange, entryText } from './slice.ts';
 import { briefly, outcomeText, queryText, requestText, roleNote } from './statements.ts';
 import { effectTexts } from './stores.ts';
 
 /** At least one sentence, each without its full stop. The first says what has happened, and the others give details. */
-export function storySentences(step: CounterexampleStep, names: readonly string[]): string[] {
+export function storySentences(
+  step: CounterexampleStep,
+  names: readonly string[],
+  plugins?: readonly PluginWords[],
+): string[] {
   switch (step.type) {
     case 'exchange':
       return [...exchangeSentences(step), ...repetitionSentences(step.repetition)];
@@ -45,7 +50,7 @@ export function storySentences(step: CounterexampleStep, names: readonly string[
         return [text, ...repetitionSentences(repetition)];
       }
       if (event.type === 'statement')
-        return [...statementSentences(event, step), ...repetitionSentences(repetition)];
+        return [...statementSentences(event, step, plugins), ...repetitionSentences(repetition)];
       if (event.type !== 'fact') break;
       const hosts = [...others, event.host ?? ''].sort();
       return [
@@ -54,12 +59,13 @@ export function storySentences(step: CounterexampleStep, names: readonly string[
       ];
     }
   }
-  return [stepSentence(step, names)];
+  return [stepSentence(step, names, plugins)];
 }
 
 function statementSentences(
   statement: TraceEventOf<'statement'>,
   { role, missed }: Extract<CounterexampleStep, { type: 'event' }>,
+  plugins?: readonly PluginWords[],
 ): string[] {
   const { client, host, where } = statement;
   const [brief, request] = [briefly(statement), requestText(statement)];
@@ -68,7 +74,11 @@ function statementSentences(
   return [
     `${client} ${action} ${outcomeText(brief)}`.trimEnd(),
     ...effectTexts(statement, missed).map((text) => capitalized(text)),
-    ...(role ? [`${request ?? client} ${roleNote(role)}`] : request ? [`This was part of ${request}`] : []),
+    ...(role
+      ? [`${request ?? client} ${roleNote(role, plugins)}`]
+      : request
+        ? [`This was part of ${request}`]
+        : []),
     ...(where ? [`The code is at ${packageRelativeText(where)}`] : []),
   ];
 }

@@ -1,6 +1,7 @@
 /** Gives the loop over seeds the runs of a test that it cannot hand to workers in batches, because each has code or values of its own. */
 
 import type { Result } from '../../reports/index.ts';
+import { reportPluginsOf } from '../../reports/plugin.ts';
 import { type Difference, judgeSweep, type Outcome, type SweepReason } from '../engine/index.ts';
 import { hasOnlyWarnings, lacksEvidence } from '../engine/search/sweep.ts';
 import type { AcceptedFindings } from '../sweep/findings/accepted-findings.ts';
@@ -66,11 +67,19 @@ export async function runCases<Case, Run extends SeedRun>(
     () => searchCases(cases, plan, false),
   );
   const { runs } = searched;
-  const { name, file, scenario } = cases.subjectOf(runs.at(-1));
+  const { name, file, scenario, catalogue } = cases.subjectOf(runs.at(-1));
   const sweep = { scenario: name, file, outcomes: cases.evidenceIn(runs).outcomes, ...judged };
   return {
     runs,
-    result: { sweep, scenario, findings, nondeterministic, seedsAsked: runs.length, wallMs: 0 },
+    result: {
+      sweep,
+      scenario,
+      plugins: reportPluginsOf(catalogue),
+      findings,
+      nondeterministic,
+      seedsAsked: runs.length,
+      wallMs: 0,
+    },
   };
 }
 

@@ -10,14 +10,15 @@ import {
   printableLines,
   type ReportedFinding,
   type Result,
-  reasonText,
   type SuggestedCommand,
   statusOf,
   sweepFailureText,
   testFailureText,
 } from '../../reports/index.ts';
+import { reportPluginsOf } from '../../reports/plugin.ts';
 import { adviceOn } from '../../reports/terminal/advice.ts';
 import { renameText } from '../../reports/terminal/findings.ts';
+import { sweepReasonText } from '../../reports/words/reasons.ts';
 import type { Finding, Nondeterminism, Outcome, Sweep, Violation } from '../engine/index.ts';
 import { type Problem, problemLines } from '../engine/scenario/problem.ts';
 import { withVariable } from '../platform/shell.ts';
@@ -172,7 +173,7 @@ export class TestReport {
   }
 
   examination(pool: JobRunner): ExamineOptions & Pick<Plan, 'listener'> {
-    const [{ name, isInMemory }, { signal, shrink }] = [this.loaded, this.#options];
+    const [{ name, isInMemory, catalogue }, { signal, shrink }] = [this.loaded, this.#options];
     return {
       pool,
       acceptedFindings: this.#acceptedFindings,
@@ -181,7 +182,13 @@ export class TestReport {
       ...(isInMemory && {
         describeTest: (finding) => ({
           command: this.#commandFor(finding.outcome.seed),
-          report: testFailureText({ name, finding: masked(finding), seeds: 1, commands: [] }),
+          report: testFailureText({
+            name,
+            finding: masked(finding),
+            seeds: 1,
+            commands: [],
+            plugins: reportPluginsOf(catalogue),
+          }),
         }),
       }),
       listener: {
@@ -246,7 +253,12 @@ export class TestReport {
         .flatMap((reason) => adviceOn(reason, result) ?? []);
       return {
         ...common,
-        text: sweepFailureText(name, sweep.verdict, [...sweep.reasons.map(reasonText), ...advice], [all]),
+        text: sweepFailureText(
+          name,
+          sweep.verdict,
+          [...sweep.reasons.map((reason) => sweepReasonText(reason, result.plugins)), ...advice],
+          [all],
+        ),
         commands: [all],
       };
     }
@@ -276,6 +288,7 @@ export class TestReport {
     const text = testFailureText({
       name,
       finding: failure,
+      plugins: result.plugins,
       seeds: seeds.length,
       commands,
       values: kind.values,

@@ -1,7 +1,6 @@
 /** The plug-in's views and words for the page. */
 
-import { pagePlugins } from '../../reports/page/plugin.ts';
-import { reportPlugins } from '../../reports/plugin.ts';
+import type { PagePlugin } from '../../reports/page/plugin.ts';
 import type { ShownComparison } from '../reports/comparison.ts';
 import type { SweepDetails } from '../reports/page-details.ts';
 import { reportPlugin } from '../reports/plugin.ts';
@@ -9,14 +8,11 @@ import { Changes, Serial } from './comparison.tsx';
 import { EndStates } from './end-states.tsx';
 import { RouteTable } from './routes.tsx';
 
-/** The page calls this before it shows anything. */
-export function addViews(): void {
-  reportPlugins.push(reportPlugin);
-  pagePlugins.push({
-    comparisonViews: (data) => comparisonViews(data as ShownComparison),
-    sweepViews: (data) => sweepViews(data as SweepDetails),
-  });
-}
+export const pagePlugin: PagePlugin = {
+  ...reportPlugin,
+  comparisonViews: (data) => comparisonViews(data as ShownComparison),
+  sweepViews: (data) => sweepViews(data as SweepDetails),
+};
 
 const comparisonViews = (comparison: ShownComparison) =>
   comparison.type === 'web/serial'

@@ -1,11 +1,11 @@
 /** What a counterexample is compared with: the same requests one at a time, or the usual end state. */
 
 import { counted } from '../../reports/numbers.ts';
-import type { TablePart } from '../../reports/plugin.ts';
 import { cut } from '../../reports/printable.ts';
 import { withShortTokens } from '../../reports/requests/table.ts';
 import { indented, type Style, wrapped } from '../../reports/style.ts';
 import { answerText, invocationText } from '../../reports/words/counterexample.ts';
+import type { TablePart } from '../../reports/words/plugin.ts';
 import { valueText } from '../../reports/words/values.ts';
 import type { PluginData } from '../../sim/check/evidence.ts';
 import type { Operation } from '../../sim/check/history.ts';

@@ -1,6 +1,6 @@
 /** The usual mistakes behind races and wrong end states, and their usual fixes. `web/docs/patterns.md` has examples of the main ones. */
 
-import type { Remedy } from '../../reports/plugin.ts';
+import type { Remedy } from '../../reports/words/plugin.ts';
 import type { RequestPattern } from '../../sim/http/explain/patterns.ts';
 import type { Pattern } from '../explain/patterns.ts';
 

@@ -7,6 +7,7 @@ import { headlineOf, withoutOwnerIds } from '../../words/anomalies/violation.ts'
 import { listed } from '../../words/faults.ts';
 import { reasonText } from '../../words/reasons.ts';
 import { capitalized } from '../../words/sentences.ts';
+import { type PagePlugin, usePlugins } from '../plugin.ts';
 import { Named } from '../text.tsx';
 import { type CheckState, checkStatesAt, cutsShort } from './check-states.ts';
 import type { ClusterScene } from './scene.ts';
@@ -31,6 +32,7 @@ export function Checks({
   readonly scene: ClusterScene;
   readonly setup: PageSetup;
 }) {
+  const plugins = usePlugins();
   const all = checkStatesAt(playback, guarantees, nowUs);
   const idle = all.filter(({ status }) => status === 'nothing to judge');
   // A store gets the checks of a replicated log, too, and most stores have none.
@@ -44,7 +46,7 @@ export function Checks({
       <ul aria-live="polite">
         {states.map(({ name, status, violation }) => {
           const [tone, sign] = looks[status];
-          const text = violation && sentenceOf(violation);
+          const text = violation && sentenceOf(violation, plugins);
           return (
             <li key={name} class={tone} title={guarantees[name]?.about}>
               <b>
@@ -77,20 +79,21 @@ export function Checks({
 
 /** The latest violation, and the other checks that are violated by now, above the stage. On a small screen, the list of checks may be out of sight. */
 export function ViolatedChecks({ scene: { playback, nowUs } }: { readonly scene: ClusterScene }) {
+  const plugins = usePlugins();
   const violations = playback.violations.filter(({ atUs }) => atUs <= nowUs);
   const latest = violations.at(-1);
   if (latest === undefined) return null;
   const others = distinctBy(violations.map(({ check }) => check)).filter((check) => check !== latest.check);
   return (
     <p class="alarm">
-      <b>✕ {headlineOf(latest).name}:</b>{' '}
+      <b>✕ {headlineOf(latest, plugins).name}:</b>{' '}
       <span>
-        <Named text={sentenceOf(latest)} names={[]} />
+        <Named text={sentenceOf(latest, plugins)} names={[]} />
         {others.length > 0 && `. Also violated: ${listed(others.map(spoken))}`}
       </span>
     </p>
   );
 }
 
-const sentenceOf = (violation: Violation): string =>
-  capitalized(withoutOwnerIds(headlineOf(violation).sentence));
+const sentenceOf = (violation: Violation, plugins: readonly PagePlugin[]): string =>
+  capitalized(withoutOwnerIds(headlineOf(violation, plugins).sentence));

@@ -11,6 +11,7 @@ import type { Branch } from '../cluster/branch.ts';
 import { Cluster, usePlayback } from '../cluster/cluster.tsx';
 import { usePlayer } from '../cluster/player.ts';
 import type { PageRun } from '../data.ts';
+import { usePlugins } from '../plugin.ts';
 import { Named, seconds } from '../text.tsx';
 import { Progress, Turns } from './stepping.tsx';
 import { type StoryStep, storyOf } from './story.ts';
@@ -33,7 +34,8 @@ interface StoryProps {
 export function StoryView({ branch, run, onPart, playgroundLink, ...props }: StoryProps) {
   const { check, guarantee, steps: causes } = run.counterexample!;
   const names = useMemo(() => run.run?.hosts.map(({ host }) => host) ?? [], [run]);
-  const steps = useMemo(() => storyOf(causes, names), [causes, names]);
+  const plugins = usePlugins();
+  const steps = useMemo(() => storyOf(causes, names, plugins), [causes, names, plugins]);
   const part = Math.min(props.part, steps.length + 1);
   const [step, last] = [steps[part - 1], causes.at(-1)!];
   const isEnd = part > steps.length;
@@ -91,8 +93,8 @@ export function StoryView({ branch, run, onPart, playgroundLink, ...props }: Sto
           )}
           {isEnd && last.type === 'violation' && (
             <>
-              <h2>✕ {headlineOf(last.violation).name}</h2>
-              {sentence(headlineOf(last.violation).sentence)}
+              <h2>✕ {headlineOf(last.violation, plugins).name}</h2>
+              {sentence(headlineOf(last.violation, plugins).sentence)}
               {guaranteeLine}
               {neededTexts(run).map(sentence)}
             </>

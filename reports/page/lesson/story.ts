@@ -1,5 +1,7 @@
 /** Divides a counterexample into the steps of a story: what to say, and which part of the run to play meanwhile. */
+
 import type { CounterexampleStep } from '../../../sim/engine/index.ts';
+import type { PluginWords } from '../../words/plugin.ts';
 import { type Exchange, isImplied } from '../../words/slice.ts';
 import { storySentences } from '../../words/story.ts';
 
@@ -14,13 +16,17 @@ export interface StoryStep {
 }
 
 /** Everything that leads up to the violation. */
-export function storyOf(steps: readonly CounterexampleStep[], names: readonly string[]): StoryStep[] {
+export function storyOf(
+  steps: readonly CounterexampleStep[],
+  names: readonly string[],
+  plugins?: readonly PluginWords[],
+): StoryStep[] {
   const told = withoutRetries(steps.filter((step) => step.type !== 'exchange' || !isImplied(step)));
   const story: StoryStep[] = [];
   for (const [index, step] of told.entries()) {
     if (step.type === 'violation') break;
     const [last, kind, host] = [story.at(-1), kindOf(step), hostOf(step)];
-    const sentences = storySentences(step, names);
+    const sentences = storySentences(step, names, plugins);
     const untilUs = Math.max(last?.untilUs ?? 0, Math.min(shownUs(step), told[index + 1]?.atUs ?? step.atUs));
     // What a machine notes at one instant is one step.
     if (kind === 'machine' && last?.kind !== 'message' && last?.untilUs === untilUs && last.host === host)

@@ -1,37 +1,48 @@
 /** Gives every violation the usual name of its anomaly and one plain sentence. The terminal, test runners and pages all use them. */
+
 import type { ViolationDiagnosis } from '../../../sim/check/diagnosis.ts';
 import type { Violation } from '../../../sim/engine/index.ts';
 import { moment } from '../../numbers.ts';
-import { askPlugins, reportPlugins } from '../../plugin.ts';
 import { crashHeadline, hangHeadline } from '../crashes.ts';
+import type { PluginWords } from '../plugin.ts';
+import { askPlugins } from '../plugin.ts';
 import { checkWords } from './checks.ts';
 import type { Headline } from './headline.ts';
 import { linearizabilityHeadline, readsHeadline } from './reads.ts';
 import { elementAnomalyNames, eventAnomalyNames, transactionHeadline } from './transactions.ts';
 
-export function headlineOf(violation: Violation): Headline {
-  const headline = requestHeadlineOf(violation) ?? headlineOfCause(violation) ?? headlineOfCheck(violation);
+export function headlineOf(violation: Violation, plugins?: readonly PluginWords[]): Headline {
+  const headline =
+    requestHeadlineOf(violation, plugins) ??
+    headlineOfCause(violation, plugins) ??
+    headlineOfCheck(violation);
   return (violation.diagnoses ?? []).reduce(withDiagnosis, headline);
 }
 
 /** `Stale read: c1 read "a" = 3 after its own write of 4 had finished`. */
-export function violationText(violation: Violation): string {
-  const { name, sentence } = headlineOf(violation);
+export function violationText(violation: Violation, plugins?: readonly PluginWords[]): string {
+  const { name, sentence } = headlineOf(violation, plugins);
   return `${name}: ${sentence}`;
 }
 
 /** For a crash or a hang of an application, whose sentence says which requests it concerns. Undefined for all others. */
-export function requestHeadlineOf(violation: Violation): Headline | undefined {
+export function requestHeadlineOf(
+  violation: Violation,
+  plugins?: readonly PluginWords[],
+): Headline | undefined {
   const { evidence } = violation;
   if (evidence?.type === 'error' && evidence.crash !== undefined) return crashHeadline(evidence.crash);
   if (evidence?.type === 'hang') return hangHeadline(evidence);
-  return askPlugins((plugin) => plugin.headlineOf(violation));
+  return askPlugins(plugins, (plugin) => plugin.headlineOf(violation));
 }
 
 /** For a violation whose cause has a name of its own, as a race has. */
-function headlineOfCause({ cause, message }: Violation): Headline | undefined {
+function headlineOfCause(
+  { cause, message }: Violation,
+  plugins: readonly PluginWords[] = [],
+): Headline | undefined {
   if (cause?.kind === undefined) return undefined;
-  const harmful = ['lost lease', ...reportPlugins.flatMap(({ harmfulWarnings }) => harmfulWarnings)];
+  const harmful = ['lost lease', ...plugins.flatMap(({ harmfulWarnings }) => harmfulWarnings)];
   const isHarmless = cause.severity === 'warning' && !harmful.includes(cause.kind);
   const kind = `${isHarmless ? 'harmless ' : ''}${cause.kind}`;
   return { name: `${kind[0]!.toUpperCase()}${kind.slice(1)}`, sentence: message };

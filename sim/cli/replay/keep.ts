@@ -2,6 +2,7 @@
 
 import { existsSync } from 'node:fs';
 import { causeText, counted, type Result, statusOf, violationText } from '../../../reports/index.ts';
+import { reportPluginsOf } from '../../../reports/plugin.ts';
 import { engineLimits } from '../../../reports/words/engines.ts';
 import { isWarning } from '../../check/verdict.ts';
 import { asRegression, type RunSettings, type Scenario, type Violation } from '../../engine/index.ts';
@@ -130,7 +131,11 @@ async function writeRegression(given: ParsedArgs, context: CommandContext): Prom
   const script: Scenario = {
     ...asRegression(shrunk?.scenario ?? loaded.scenario, violation.check, loaded.catalogue),
     name: title,
-    about: `Found as seed ${seed} of ${loaded.name}. ${violationText(masked(violation))}`.slice(0, 1000),
+    about:
+      `Found as seed ${seed} of ${loaded.name}. ${violationText(masked(violation), reportPluginsOf(loaded.catalogue))}`.slice(
+        0,
+        1000,
+      ),
     seeds: [shrunk?.seed ?? seed],
     ...(isWarning(violation) && { warnings: 'fail' }),
   };

@@ -2,6 +2,7 @@
 
 import { logLines, printable, type ReportedFinding, stateText, statusOf } from '../../../reports/index.ts';
 import { counted } from '../../../reports/numbers.ts';
+import { reportPluginsOf } from '../../../reports/plugin.ts';
 import { buildFinding, judgeSweep, operationLine, type Shrunk, type Sweep } from '../../engine/index.ts';
 import { effortDefault } from '../../engine/search/effort.ts';
 import { fileTrouble, UsageError } from '../../platform/usage-error.ts';
@@ -280,6 +281,7 @@ async function showResult(
     },
     scenario,
     wallMs: performance.now() - startMs,
+    plugins: reportPluginsOf(loaded.catalogue),
     seedsAsked: 1,
     findings: hasFailed ? [finding] : [],
     nondeterministic,

@@ -4,6 +4,7 @@
  */
 
 import { headlineOf, inSentence, printable } from '../../../reports/index.ts';
+import { reportPluginsOf } from '../../../reports/plugin.ts';
 import { getOrCreate } from '../../check/collections.ts';
 import type { Finding, Violation } from '../../engine/index.ts';
 import { causeOf } from '../../engine/run/judging/causes.ts';
@@ -67,7 +68,7 @@ export class Announcements {
     if (told.has(failure)) return;
     told.add(failure);
     const { say, sayPalette } = this.#terminal;
-    const anomaly = inSentence(headlineOf(masked(violation)).name);
+    const anomaly = inSentence(headlineOf(masked(violation), reportPluginsOf(loaded.catalogue)).name);
     say(sayPalette.bad(printable(`${this.#names.headingOf(loaded)} fails with seed ${seed}: ${anomaly}`)));
   }
 }

@@ -34,7 +34,7 @@ export const withWorkspacePaths = ({ absent, ...report }: Report): Report => ({
 export function withLocations(result: Result): Result {
   const isExpected = expectedIn(result);
   const findings = result.findings.map((finding) => {
-    const lines = conflictingLines(finding).flatMap((where) => inProject(where) ?? []);
+    const lines = conflictingLines(finding, result.plugins).flatMap((where) => inProject(where) ?? []);
     return { ...finding, locations: lines.length > 0 ? lines : [locate(result, finding.outcome)] };
   });
   return {

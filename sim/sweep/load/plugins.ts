@@ -10,7 +10,7 @@ import type { GuidePlugin } from '../findings/sources.ts';
 export interface LoadablePlugin extends GuidePlugin {
   /** @param programs not validated yet, if they come from a file */
   isNeededBy(programs: Programs): boolean;
-  /** Resolves with what it adds to catalogues. Its entry in their `plugins` also has its hooks for findings and sweeps. */
+  /** Resolves with what it adds to catalogues. Its entry in their `plugins` also has its hooks for findings, sweeps and reports. */
   load(): Promise<PluginModule>;
 }
 

@@ -18,8 +18,9 @@ import type { Guarantee, PageSetup } from '../../../reports/page/cluster/setup.t
 import type { PageData, PageHistory, PageRun, PageSweep } from '../../../reports/page/data.ts';
 import { fitted, slimmed } from '../../../reports/page/excerpt.ts';
 import type { CourseEntry, Lesson } from '../../../reports/page/lesson/lesson.ts';
-import { askPlugins } from '../../../reports/plugin.ts';
+import { pluginsIn } from '../../../reports/plugin.ts';
 import { engineLimits } from '../../../reports/words/engines.ts';
+import { askPlugins } from '../../../reports/words/plugin.ts';
 import { catalogue as builtIn } from '../../../scenarios/catalogue.ts';
 import {
   type Check,
@@ -84,7 +85,7 @@ export async function sweepPage(results: readonly LoadedResult[]): Promise<strin
           ...(places.has(seed) && { run: places.get(seed)! }),
         })),
       findings,
-      ...askPlugins((plugin) => plugin.pageDetailsOf(result)),
+      ...askPlugins(pluginsIn(result), (plugin) => plugin.pageDetailsOf(result)),
       ...(files?.length && { unexecuted: unexecutedIn(files) }),
       caveats: caveatLines(result),
       covered:

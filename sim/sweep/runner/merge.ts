@@ -11,6 +11,7 @@ import {
   type StoredSweep,
   storedSweeps,
 } from '../../../reports/index.ts';
+import { reportPluginsOf } from '../../../reports/plugin.ts';
 import { catalogue as builtIn } from '../../../scenarios/catalogue.ts';
 import { newerFormat } from '../../check/format-version.ts';
 import { same } from '../../check/plain.ts';
@@ -247,6 +248,7 @@ class MergedSweep {
     return {
       sweep: conclusion?.applyTo(sweep) ?? sweep,
       scenario,
+      plugins: reportPluginsOf(catalogue),
       wallMs: sweeps.reduce((sum, { wallMs }) => sum + wallMs, 0),
       seedsAsked,
       ...(stopped && finishedAmong(outcomes).length < seedsAsked && { stopped }),

@@ -1,6 +1,7 @@
 /** Takes scenarios through the loop over seeds, for `skerry run` and for tests: plans their seeds, shares a budget, and tells of the progress. */
 
 import { counted, type Result } from '../../../reports/index.ts';
+import { reportPluginsOf } from '../../../reports/plugin.ts';
 import { judgeSweep, type Outcome, type SeedRequest, type Violation } from '../../engine/index.ts';
 import { focusedOn } from '../../engine/run/judging/causes.ts';
 import type { Problem } from '../../engine/scenario/problem.ts';
@@ -126,7 +127,14 @@ export async function* runScenarios(
       searchAll,
     );
     const { figures } = searched;
-    const result = { sweep: judged, scenario: swept.loaded.scenario, ...figures, findings, nondeterministic };
+    const result = {
+      sweep: judged,
+      scenario: swept.loaded.scenario,
+      plugins: reportPluginsOf(swept.loaded.catalogue),
+      ...figures,
+      findings,
+      nondeterministic,
+    };
     yield { loaded: swept.loaded, result: await withRecordedRun(swept.loaded, result, plan) };
   }
 }

@@ -6,8 +6,8 @@ import { duplicateFix } from '../../../reports/words/patterns.ts';
 import type { Counterexample, CounterexampleStep, Violation } from '../../../sim/engine/index.ts';
 import { loadParser, readWriteSetOf } from '../../../sim/programs/databases/postgres/read-write-set.ts';
 import { patternOf } from '../../explain/patterns.ts';
+import { reportPlugin } from '../../reports/plugin.ts';
 import { remedies } from '../../reports/remedies.ts';
-import '../../install.ts';
 
 await loadParser();
 
@@ -40,7 +40,9 @@ const race = (write: string, id: string, facts: object = {}) =>
   });
 
 const tableOf = (steps: CounterexampleStep[], sources = {}) =>
-  requestTable({ counterexample: { steps, pattern: 'lost update' } as unknown as Counterexample, sources })!;
+  requestTable({ counterexample: { steps, pattern: 'lost update' } as unknown as Counterexample, sources }, [
+    reportPlugin,
+  ])!;
 
 test.each([
   ['update stock set n = 0 where id = $1', '1', 'lost update'],

@@ -4,7 +4,6 @@ import { expect, test } from 'vitest';
 import { loadParser } from '../../../sim/programs/databases/postgres/read-write-set.ts';
 import { many, period } from '../../../test/engine/explain/periods.ts';
 import { statementsOf, statementsOfRace } from '../../explain/race-statements.ts';
-import '../../install.ts';
 
 await loadParser();
 

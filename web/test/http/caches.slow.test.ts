@@ -10,8 +10,8 @@ import type { ScenarioValue } from '../../../sim/main.ts';
 import { loadInput } from '../../../test/load.ts';
 import { projectOf } from '../../../test/programs/process/projects.ts';
 import type { WebScenario } from '../../races/scenario.ts';
+import { reportPlugin } from '../../reports/plugin.ts';
 import { copiesOf, reportOf, runOnly, runOrSweep, staleReplica, sweepOf } from '../races/experiments.ts';
-import '../../install.ts';
 
 /** `read` and `write` are the bodies of two handlers. In all code, `bug` says whether to have the defect. */
 interface Service {
@@ -123,7 +123,7 @@ describe('with a model', () => {
   test('a pass names the replica that got no request', async () => {
     const value = withModel(true, 'http://api1');
     const [sweep, { scenario }] = [await sweepOf(value), (await loadInput(value, {})).loaded];
-    expect(coveredLines({ sweep, scenario, findings: [] } as never)).toEqual([
+    expect(coveredLines({ sweep, scenario, findings: [], plugins: [reportPlugin] } as never)).toEqual([
       'not covered: api2, which got no request',
     ]);
   });

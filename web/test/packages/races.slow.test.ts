@@ -10,6 +10,7 @@ import { loadInput } from '../../../test/load.ts';
 import { hasPackages, hasPrisma, withoutPackages, withoutPrisma } from '../../../test/packages/installed.ts';
 import { hasServers, withoutServers } from '../../../test/programs/databases/servers.ts';
 import { isRelease } from '../../../test/release.ts';
+import { reportPlugin } from '../../reports/plugin.ts';
 import { counterexampleOf } from '../counterexample.ts';
 import { wording } from '../wording.ts';
 import { misquoted, quotes } from './patterns-page.ts';
@@ -22,7 +23,6 @@ import {
   type RaceCase,
   raceScenario,
 } from './race-cases.ts';
-import '../../install.ts';
 
 const cases = [...databaseCases, cacheCase];
 const patterns = [...new Set(cases.map(({ pattern }) => pattern))];
@@ -104,7 +104,11 @@ describe.runIf(hasPackages && hasServers)(`races (${withoutPackages}; ${withoutS
     // A section only quotes the report of its first case.
     if (race !== cases.find(({ pattern }) => pattern === race.pattern)) return;
     expect(wordingWithCodes(quotes.get(race.pattern)!.report)).toContain(
-      wordingWithCodes(requestHeadlineOf(violation) ? violationText(violation) : violation.message),
+      wordingWithCodes(
+        requestHeadlineOf(violation, [reportPlugin])
+          ? violationText(violation, [reportPlugin])
+          : violation.message,
+      ),
     );
   });
 

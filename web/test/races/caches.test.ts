@@ -3,11 +3,11 @@
 import { describe, expect, test } from 'vitest';
 import { adviceFor } from '../../../reports/terminal/advice.ts';
 import { coveredLines } from '../../../reports/words/covered.ts';
+import { reportPlugin } from '../../reports/plugin.ts';
 import { describePairs } from './memory/pairs.ts';
 import type { Incoming, Process, Program, Reply, Service, Steps } from './memory/steps.ts';
 import { ask, read, shared, sleep, spawn, tell, update, write } from './memory/steps.ts';
 import { type Setting, sweepOf } from './memory/sweep.ts';
-import '../../install.ts';
 
 const show = 'GET /price';
 const change = { request: 'PUT /price', json: { price: '{value}' } };
@@ -197,7 +197,7 @@ describePairs({
 type Sweep = Awaited<ReturnType<typeof sweepOf>>;
 
 const linesAbout = (sweep: Sweep, write: (result: never) => string[] = coveredLines) =>
-  write({ sweep, scenario: sweep.scenario, findings: [] } as never).join('\n');
+  write({ sweep, scenario: sweep.scenario, findings: [], plugins: [reportPlugin] } as never).join('\n');
 
 describe('a cache that a slow read fills with an old value', () => {
   const service =

@@ -4,6 +4,7 @@ import { describe, expect, test } from 'vitest';
 import { coveredLines } from '../../../reports/words/covered.ts';
 import { replayExperiments } from '../../races/replay.ts';
 import { resultsOf } from '../../races/results.ts';
+import { reportPlugin } from '../../reports/plugin.ts';
 import { describePairs, type Pair } from './memory/pairs.ts';
 import type { Process, Reply, Service, Steps } from './memory/steps.ts';
 import {
@@ -20,7 +21,6 @@ import {
   write,
 } from './memory/steps.ts';
 import { regressionVerdictOf, sweepOf, systemOf } from './memory/sweep.ts';
-import '../../install.ts';
 
 /** Changes a state only if it is the expected one. */
 function* move(name: unknown, from: unknown, to: unknown): Steps<Reply> {
@@ -375,7 +375,9 @@ test('a pass names the requests that have met a worker', async () => {
     mocks: { carrier: {} },
     requests,
   });
-  expect(coveredLines({ sweep: { outcomes }, scenario, findings: [] } as never)[1]).toMatch(/cancel.*worker/);
+  expect(
+    coveredLines({ sweep: { outcomes }, scenario, findings: [], plugins: [reportPlugin] } as never)[1],
+  ).toMatch(/cancel.*worker/);
 });
 
 test.each([
@@ -601,9 +603,9 @@ describe('a service with Redis and a read', () => {
   test('starts afresh for a cached read alone, and says so', async () => {
     const { verdict, outcomes, scenario } = await sweepWith(cachedIn(false));
     expect(verdict).toBe('passed');
-    expect(coveredLines({ sweep: { outcomes }, scenario, findings: [] } as never)).toContainEqual(
-      expect.stringMatching(/^slow, since .*: likes$/),
-    );
+    expect(
+      coveredLines({ sweep: { outcomes }, scenario, findings: [], plugins: [reportPlugin] } as never),
+    ).toContainEqual(expect.stringMatching(/^slow, since .*: likes$/));
   });
 });
 

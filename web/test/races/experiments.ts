@@ -12,7 +12,7 @@ import { isRelease } from '../../../test/release.ts';
 import { check } from '../../../test/results.ts';
 import { loadable } from '../../loadable.ts';
 import type { ClientMove, Round } from '../../races/experiment.ts';
-import '../../install.ts';
+import { reportPlugin } from '../../reports/plugin.ts';
 
 /** Copies of a request from one client, each with a label of its own. */
 export const copiesOf = (f: string, count: number, value = {}, name = f): Round =>
@@ -84,7 +84,7 @@ export interface Report {
 }
 
 const textOf = (finding: Finding): string =>
-  `${testFailureText({ name: 'a test', finding: { ...finding, ...sourcesOf(finding, [loadable]) }, seeds: 1, commands: [] })}\n`;
+  `${testFailureText({ name: 'a test', finding: { ...finding, ...sourcesOf(finding, [loadable]) }, seeds: 1, commands: [], plugins: [reportPlugin] })}\n`;
 
 /** Runs one seed, and explains its failure. `check` would take twice as long, since it only records a run once that has failed. */
 export async function reportOf(scenario: ScenarioValue): Promise<Report> {

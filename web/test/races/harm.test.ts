@@ -20,7 +20,6 @@ import { ok } from './behaviours.ts';
 import { read, type Service, type Steps, send, sleep, spawn, until, update, write } from './memory/steps.ts';
 import { sweepOf, systemOf } from './memory/sweep.ts';
 import { access, call, judged, row, seen, verdictOf } from './observations.ts';
-import '../../install.ts';
 
 const catalogue = await withPlugins(createCatalogue({}));
 

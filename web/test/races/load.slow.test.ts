@@ -3,11 +3,11 @@
 import { expect, test } from 'vitest';
 import { coveredLines } from '../../../reports/words/covered.ts';
 import { raceCoveragesOf } from '../../races/results.ts';
+import { reportPlugin } from '../../reports/plugin.ts';
 import { describePairs } from './memory/pairs.ts';
 import type { Incoming, Program, Reply, Service, Steps } from './memory/steps.ts';
 import { claim, increment, read, sleep, spawn, until, update, write } from './memory/steps.ts';
 import { sweepOf } from './memory/sweep.ts';
-import '../../install.ts';
 
 const requests = { send: { request: 'POST /', status: 200 } };
 const setting = { requests };
@@ -247,7 +247,12 @@ describePairs({
 
 test('a pass lists its bursts, its start-ups and the limits that it has not reached', async () => {
   const { outcomes, scenario } = await sweepOf(serving(() => quota(false, 500, 429))(false), replicated);
-  expect(coveredLines({ sweep: { outcomes }, scenario, findings: [] } as never).slice(1, 3)).toEqual([
+  expect(
+    coveredLines({ sweep: { outcomes }, scenario, findings: [], plugins: [reportPlugin] } as never).slice(
+      1,
+      3,
+    ),
+  ).toEqual([
     'also tried: bursts of 20 for 1 request, and the recovery from them; the start-up of api (it writes nothing)',
     expect.stringContaining('limits that 110 requests did not reach (send);'),
   ]);

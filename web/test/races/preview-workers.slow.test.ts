@@ -4,7 +4,6 @@ import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import type { JsonReport } from '../../../reports/index.ts';
 import { workplace } from '../../../test/cli/skerry.ts';
-import '../../install.ts';
 
 const { folder, write, skerry } = workplace();
 

@@ -15,7 +15,6 @@ import { progressLines } from '../../reports/progress.ts';
 import type { Process, Service } from './memory/steps.ts';
 import { increment, insert, mutex, read, write } from './memory/steps.ts';
 import { regressionVerdictOf, seedOf, systemOf } from './memory/sweep.ts';
-import '../../install.ts';
 
 const notes = Array.from({ length: 30 }, (_, at) => `note${at}`);
 

@@ -1,7 +1,7 @@
 /** Which schedules become suspects, and what a fresh start makes of them. */
 
 import { describe, expect, test } from 'vitest';
-import { reasonText } from '../../../reports/words/reasons.ts';
+import { sweepReasonText } from '../../../reports/words/reasons.ts';
 import { sequenceOf } from '../../races/experiment.ts';
 import { Comparison } from '../../races/judge/comparison.ts';
 import { ControlRuns } from '../../races/judge/control-runs.ts';
@@ -12,11 +12,11 @@ import { Notes } from '../../races/notes.ts';
 import { AgendaSearch } from '../../races/search.ts';
 import { Routine } from '../../races/survey/routine.ts';
 import { untestedIn } from '../../races/unproven.ts';
+import { reportPlugin } from '../../reports/plugin.ts';
 import type { Reply, Service, Steps } from './memory/steps.ts';
 import { claim, crash, increment, read, sleep, write } from './memory/steps.ts';
 import { type Setting, sweepOf, systemOf } from './memory/sweep.ts';
 import { call, readWriteSetOf, seen } from './observations.ts';
-import '../../install.ts';
 
 const setting = { hasServers: true, requests: { add: 'POST /' } };
 const round = ['c1', 'c2'].map((client) => ({ client, f: 'add', value: { label: `${client}.1` } }));
@@ -182,9 +182,9 @@ test('a suspect whose replay comes to no verdict makes the sweep inconclusive', 
   expect(untestedIn([{ methodResults: { undecidedSuspects } } as never], {})).toMatchObject([
     { type: 'web/undecided-suspect', reasons },
   ]);
-  expect(reasonText({ type: 'web/undecided-suspect', ...undecidedSuspects[0]! })).toMatch(
-    /^the search suspects "race condition .*a store is locked/,
-  );
+  expect(
+    sweepReasonText({ type: 'web/undecided-suspect', ...undecidedSuspects[0]! }, [reportPlugin]),
+  ).toMatch(/^the search suspects "race condition .*a store is locked/);
 });
 
 test('a rate limit that ends while a serial run waits for background work is no sign of a failed undo', async () => {

@@ -5,7 +5,6 @@ import type { ScenarioValue } from '../../../sim/main.ts';
 import { projectOf } from '../../../test/programs/process/projects.ts';
 import { check } from '../../../test/results.ts';
 import { omissionLines, unusedIgnoreLines } from '../../reports/omissions.ts';
-import '../../install.ts';
 
 const program = () =>
   join(

@@ -6,7 +6,6 @@ import { plainStyle } from '../../../reports/style.ts';
 import type { EndState, ShownEffect } from '../../end-states.ts';
 import { gridLines } from '../../reports/end-state-tables.ts';
 import { endStateSummaries, gridOf } from '../../reports/end-states.ts';
-import '../../install.ts';
 
 const added = (
   place: string,

@@ -10,6 +10,7 @@ import { violationOf } from '../../races/judge/violation.ts';
 import type { Call } from '../../races/observation.ts';
 import type { RaceResults } from '../../races/results.ts';
 import { omissionLines } from '../../reports/omissions.ts';
+import { reportPlugin } from '../../reports/plugin.ts';
 import { counterexampleOf } from '../counterexample.ts';
 import { added } from '../races/behaviours.ts';
 import { access, call, judged, row, seen } from '../races/observations.ts';
@@ -81,8 +82,12 @@ async function reportOf(observed: Change[], serial: Change[]): Promise<string> {
     record,
     virtualUs: 20_000,
   } as unknown as Outcome)!;
-  const lines = counterexampleLines({ counterexample }, violations[0], { ...plainStyle, columns: 90 });
-  return [violationText(violations[0]!), ...lines].join('\n');
+  const lines = counterexampleLines({ counterexample }, violations[0], {
+    ...plainStyle,
+    columns: 90,
+    plugins: [reportPlugin],
+  });
+  return [violationText(violations[0]!, [reportPlugin]), ...lines].join('\n');
 }
 
 test.each([

@@ -6,6 +6,7 @@ import type { Scenario, Sweep } from '../../../sim/engine/index.ts';
 import { unexecutedIn } from '../../../sim/sweep/pages/unexecuted.ts';
 import { plugins } from '../../install.ts';
 import type { WebFacts } from '../../races/unproven.ts';
+import { reportPlugin } from '../../reports/plugin.ts';
 import { routeLines, routeSummaries } from '../../reports/routes.ts';
 import { testedRoutes, withRoutes } from '../../routes/table.ts';
 import type { ServedRoute } from '../../routes/tested-routes.ts';
@@ -159,7 +160,7 @@ describe('a pass', () => {
         verdict: 'inconclusive',
         reasons: [{ type: 'web/untested-routes', routes: ['PUT /b'] }],
       });
-      expect(adviceFor(result as never).join()).toMatch(
+      expect(adviceFor({ ...result, plugins: [reportPlugin] } as never).join()).toMatch(
         /run skerry init api\.yaml.*leftOut.*'PUT \/b'.*routes: some/,
       );
     },
@@ -197,7 +198,9 @@ describe('a pass', () => {
   test('blames a renamed route for a request that never succeeds', () => {
     const reasons = [{ type: 'never-succeeded', f: 'a', attempts: 1, isAfterFaults: false }] as const;
     const result = judged(['GET /b'], {}, { ...passed, verdict: 'inconclusive', reasons });
-    expect(adviceFor(result as never)).toEqual([expect.stringContaining('If a route was renamed')]);
+    expect(adviceFor({ ...result, plugins: [reportPlugin] } as never)).toEqual([
+      expect.stringContaining('If a route was renamed'),
+    ]);
   });
 
   test('has a row for each route on its page', () => {

@@ -2,7 +2,6 @@
 
 import { expect, test } from 'vitest';
 import { acceptingProject, booking } from '../../../test/sweep/findings/accepting.ts';
-import '../../install.ts';
 
 const { finding, accepting } = acceptingProject();
 

@@ -8,7 +8,6 @@ import { createCatalogue } from '../../../sim/engine/scenario/catalogue/catalogu
 import { AcceptedFindings } from '../../../sim/sweep/findings/accepted-findings.ts';
 import { withPlugins } from '../../../test/load.ts';
 import { staleEntries } from '../../sweep/stale.ts';
-import '../../install.ts';
 
 const catalogue = await withPlugins(createCatalogue({}));
 

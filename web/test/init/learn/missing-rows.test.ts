@@ -9,7 +9,6 @@ import { writtenSignIn } from '../../../init/learn/scenario/written.ts';
 import { MissingRows } from '../../../init/learn/sign-in/missing-rows.ts';
 import { routeLines } from '../../../init/summary.ts';
 import { routeNamed } from './fake-service.ts';
-import '../../../install.ts';
 
 const columns = ['plan', 'billing.plan'].flatMap((relation) =>
   Object.entries({ owner: 'text', max_guests: 'integer' }).map(([name, type]) => ({

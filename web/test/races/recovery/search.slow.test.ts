@@ -13,7 +13,6 @@ import type { Reply, Service, Steps } from '../memory/steps.ts';
 import { increment, read, send, sleep, spawn, update, write } from '../memory/steps.ts';
 import { type Setting, seedOf, sweepOf } from '../memory/sweep.ts';
 import { StepFailed } from '../memory/world.ts';
-import '../../../install.ts';
 
 /** The service takes one order. Its worker looks at the status of that order, and goes on after any error unless it is fragile. */
 const shop =
