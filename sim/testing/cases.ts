@@ -11,14 +11,14 @@ import type { Loaded } from '../sweep/load/load.ts';
 import {
   conclude,
   differencesIn,
+  type FinishedSeed,
   type Searched,
-  type SeedRun,
   search,
   type Venue,
 } from '../sweep/runner/loop.ts';
 
 /** What the runs of a test amount to. */
-export interface Evidence {
+export interface CountedRuns {
   /** Those of the runs that count. */
   readonly outcomes: readonly Outcome[];
   /** The reasons against a pass that these outcomes do not show. */
@@ -28,7 +28,7 @@ export interface Evidence {
 }
 
 /** How one kind of test runs its cases. */
-export interface Cases<Case, Run extends SeedRun> {
+export interface Cases<Case, Run extends FinishedSeed> {
   replay(saved: Case): Promise<Run>;
   /** The runs for which a seed stands, usually one. */
   runsOf(seed: string): AsyncIterable<Run>;
@@ -38,7 +38,7 @@ export interface Cases<Case, Run extends SeedRun> {
   differenceOf?(run: Run): Promise<Difference | undefined>;
   /** The scenario of a run, or without one of the test. */
   subjectOf(run?: Run): Loaded;
-  evidenceIn(runs: readonly Run[]): Evidence;
+  evidenceIn(runs: readonly Run[]): CountedRuns;
   /** @param runs those of one scenario */
   examinerOf(runs: readonly Run[]): Examiner;
 }
@@ -57,7 +57,7 @@ export interface CasePlan<Case, Run> {
 export const furtherSeedsMax = 100;
 
 /** Stops at the first failure that is neither accepted nor a warning. */
-export async function runCases<Case, Run extends SeedRun>(
+export async function runCases<Case, Run extends FinishedSeed>(
   cases: Cases<Case, Run>,
   plan: CasePlan<Case, Run>,
 ): Promise<{ readonly result: Result; readonly runs: readonly Run[] }> {
@@ -83,7 +83,7 @@ export async function runCases<Case, Run extends SeedRun>(
   };
 }
 
-async function searchCases<Case, Run extends SeedRun>(
+async function searchCases<Case, Run extends FinishedSeed>(
   cases: Cases<Case, Run>,
   { saved, seeds, forEvidence = [], earlier = [], acceptedFindings }: CasePlan<Case, Run>,
   bail: boolean,
@@ -143,7 +143,7 @@ async function searchCases<Case, Run extends SeedRun>(
   };
 }
 
-async function* runsOf<Run extends SeedRun>(
+async function* runsOf<Run extends FinishedSeed>(
   cases: Cases<unknown, Run>,
   seeds: readonly string[],
 ): AsyncGenerator<Run> {
@@ -162,5 +162,7 @@ export function mayFailTest(subject: Loaded, outcome: Outcome, acceptedFindings:
 }
 
 /** The run of an outcome whose violations triage may have put into another order. */
-export const runWith = <Run extends SeedRun>(runs: readonly Run[], { seed, fingerprint }: Outcome): Run =>
-  runs.find(({ outcome }) => outcome.seed === seed && outcome.fingerprint === fingerprint)!;
+export const runWith = <Run extends FinishedSeed>(
+  runs: readonly Run[],
+  { seed, fingerprint }: Outcome,
+): Run => runs.find(({ outcome }) => outcome.seed === seed && outcome.fingerprint === fingerprint)!;

@@ -3,7 +3,7 @@ import type { Outcome, Scenario, SweepReason } from '../engine/index.ts';
 import { reportedIn } from '../engine/search/offers.ts';
 import { idleFaultsOf, isUnjudged } from '../engine/search/sweep.ts';
 import { hadFaults } from '../engine/search/unproven.ts';
-import { type Evidence, furtherSeedsMax } from './cases.ts';
+import { type CountedRuns, furtherSeedsMax } from './cases.ts';
 
 /**
  * Whether a run is inconclusive for a reason that other seeds will not cure: it could hide a violation, or the scenario has a mistake.
@@ -26,7 +26,7 @@ const wasJudged = ({ reasons }: Outcome): boolean => reasons.every(({ type }) =>
  * Generated scenarios are often uneventful. Such a run says nothing about the others, so it is left out, and another takes its place.
  * @param wanted how many runs must have been judged
  */
-export function evidenceIn(scenario: Scenario, all: readonly Outcome[], wanted: number): Evidence {
+export function evidenceIn(scenario: Scenario, all: readonly Outcome[], wanted: number): CountedRuns {
   const outcomes = all.filter((outcome) => outcome.verdict !== 'inconclusive' || isHopeless(outcome));
   const [judged, reported, hasFaults] = [all.filter(wasJudged), reportedIn(all), all.some(hadFaults)];
   const obstacle =

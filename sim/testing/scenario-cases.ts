@@ -17,13 +17,13 @@ import type { Examiner } from '../sweep/findings/triage.ts';
 import { loadAcceptedFindings } from '../sweep/load/accepted-findings.ts';
 import type { Loaded } from '../sweep/load/load.ts';
 import { examinerOf, isWorthShrinking } from '../sweep/runner/examine.ts';
-import type { SeedRun } from '../sweep/runner/loop.ts';
+import type { FinishedSeed } from '../sweep/runner/loop.ts';
 import { runOne, runUntil } from '../sweep/runner/one-run.ts';
 import { callingThread } from '../sweep/runner/perform.ts';
 import { jobOf, withPlaces } from '../sweep/runner/sweep.ts';
 import { tryWorkload } from '../sweep/runner/trial.ts';
 import { type JobRunner, WorkerPool } from '../sweep/runner/worker-pool.ts';
-import { type Cases, type Evidence, furtherSeedsMax, mayFailTest, runCases, runWith } from './cases.ts';
+import { type Cases, type CountedRuns, furtherSeedsMax, mayFailTest, runCases, runWith } from './cases.ts';
 import { identifyTest, showTrace, testCommand } from './commands.ts';
 import { currentTest } from './current-test.ts';
 import { type DrawnValues, Draws, isArbitrary } from './draws.ts';
@@ -81,7 +81,7 @@ interface Drawn extends Input {
   readonly draws: Draws;
 }
 
-interface ScenarioRun extends Drawn, SeedRun {
+interface ScenarioRun extends Drawn, FinishedSeed {
   /** Set if it replays a saved failure: the test's own scenario, by which its findings are accepted. */
   readonly savedBy?: Loaded;
 }
@@ -262,7 +262,7 @@ export class ScenarioCases implements Cases<SavedFailure<Scenario>, ScenarioRun>
     return run?.savedBy ?? (run ?? this.#latest!).loaded;
   }
 
-  evidenceIn(runs: readonly ScenarioRun[]): Evidence {
+  evidenceIn(runs: readonly ScenarioRun[]): CountedRuns {
     const outcomes = runs.map(({ outcome }) => outcome);
     if (this.#wanted === 0) return { outcomes, doubts: [], mayGrow: false };
     const evidence = evidenceIn(this.subjectOf(runs.at(-1)).scenario, outcomes, this.#wanted);

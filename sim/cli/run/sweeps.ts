@@ -12,7 +12,7 @@ import { fileTrouble } from '../../platform/usage-error.ts';
 import type { Loaded } from '../../sweep/load/load.ts';
 import { Deadline } from '../../sweep/runner/deadline.ts';
 import {
-  type Plan as RunnerPlan,
+  type RunnerPlan,
   runScenarios,
   type ScenarioListener,
   type Target,

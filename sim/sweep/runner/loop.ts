@@ -14,14 +14,14 @@ import type { SweepFacts } from '../../engine/search/sweep-result.ts';
 import type { FindingSubject } from '../findings/subject.ts';
 import { type Examiner, standingOf, type TriageOptions, triage } from '../findings/triage.ts';
 
-export interface SeedRun {
+export interface FinishedSeed {
   readonly outcome: Outcome;
   /** How a second run of its seed has differed. */
   readonly difference?: Difference;
 }
 
 /** Where seeds run: in workers, or one by one in the thread of a test. A `Case` is all that it takes to repeat a failure there. */
-export interface Venue<Case, Run extends SeedRun> {
+export interface Venue<Case, Run extends FinishedSeed> {
   readonly saved: readonly Case[];
   /** Undefined if it was interrupted. */
   replay(saved: Case): Promise<Run | undefined>;
@@ -37,7 +37,7 @@ export interface Venue<Case, Run extends SeedRun> {
 }
 
 /** Returns the runs that count. A saved failure that passes is not among them, unless the search comes to its seed anyway. */
-export async function search<Case, Run extends SeedRun>(
+export async function search<Case, Run extends FinishedSeed>(
   searched: Searchable,
   venue: Venue<Case, Run>,
   plan: SeedPlan,
@@ -67,10 +67,10 @@ export async function search<Case, Run extends SeedRun>(
   return venue.withRepetition([...runs, ...failedAgain.filter((run) => !isRepeated(run))]);
 }
 
-export const differencesIn = (runs: readonly SeedRun[]): Nondeterminism[] =>
+export const differencesIn = (runs: readonly FinishedSeed[]): Nondeterminism[] =>
   runs.flatMap(({ outcome: { seed }, difference }) => (difference ? { seed, ...difference } : []));
 
-export type Verdict = ReturnType<typeof judgeSweep>;
+type Verdict = ReturnType<typeof judgeSweep>;
 
 /** A search that is over, and what it takes to conclude it. */
 export interface Searched<Judged extends Verdict = Verdict> {

@@ -48,7 +48,7 @@ export interface Target {
 }
 
 /** What all scenarios of a command or test have in common. */
-export interface Plan
+export interface RunnerPlan
   extends TriageOptions,
     ExamineOptions,
     Pick<
@@ -102,7 +102,7 @@ interface SweepListener {
  */
 export async function* runScenarios(
   targets: readonly Target[],
-  plan: Plan,
+  plan: RunnerPlan,
 ): AsyncGenerator<{ readonly loaded: Loaded; readonly result: Result }> {
   const { changesMax, deadline } = plan;
   const countsLines =
@@ -142,7 +142,7 @@ export async function* runScenarios(
 const countsLinesOf = ({ scenario, catalogue }: Loaded): boolean =>
   sweepPluginsOf(catalogue).some((plugin) => plugin.countsLines(scenario));
 
-const endOfSweeps = ({ signal, deadline }: Plan): AbortSignal =>
+const endOfSweeps = ({ signal, deadline }: RunnerPlan): AbortSignal =>
   AbortSignal.any([signal ?? [], deadline?.endOfSweeps ?? []].flat());
 
 /** A sweep whose failures were not examined yet. */
@@ -152,7 +152,7 @@ interface Swept extends Pick<Result, 'seedsAsked' | 'wallMs' | 'origin' | 'stopp
   readonly preview: FailurePreview;
 }
 
-async function* inOrder(targets: readonly Target[], plan: Plan): AsyncGenerator<Swept> {
+async function* inOrder(targets: readonly Target[], plan: RunnerPlan): AsyncGenerator<Swept> {
   const { budgetMs, signal, listener } = plan;
   const startMs = performance.now();
   for (const [index, target] of targets.entries()) {
@@ -181,7 +181,7 @@ const turnMsMax = 60_000;
 const turnsPerScenario = 10;
 
 /** With `bail`, the first failure ends all sweeps, and those that it has cut short are left out. */
-async function inTurns(targets: readonly Target[], plan: Plan, budgetMs: number): Promise<Swept[]> {
+async function inTurns(targets: readonly Target[], plan: RunnerPlan, budgetMs: number): Promise<Swept[]> {
   const { pool, around, listener } = plan;
   const turnMs = Math.min(turnMsMax, Math.max(turnMsMin, budgetMs / targets.length / turnsPerScenario));
   const allocation = new Allocation(around?.(pool) ?? pool, turnMs);
@@ -218,7 +218,7 @@ async function inTurns(targets: readonly Target[], plan: Plan, budgetMs: number)
 
 async function sweepScenario(
   { loaded, seeds, asked, hasDefaultSeeds, effort, isOneRun, triesSavedFailures }: Target,
-  plan: Plan,
+  plan: RunnerPlan,
   progress: SweepListener | undefined,
 ): Promise<Swept> {
   const { name, file, scenario, hash, programHash, modules } = loaded;
@@ -343,7 +343,11 @@ async function sweepScenario(
 
 const isOverridden = ({ set = [] }: Loaded): boolean => set.length > 0;
 
-function asSearched({ loaded, sweep, preview, ...figures }: Swept, plan: Plan, found: object | undefined) {
+function asSearched(
+  { loaded, sweep, preview, ...figures }: Swept,
+  plan: RunnerPlan,
+  found: object | undefined,
+) {
   const { outcomes, nondeterministic } = sweep;
   return {
     figures,
@@ -370,7 +374,7 @@ function asSearched({ loaded, sweep, preview, ...figures }: Swept, plan: Plan, f
 }
 
 /** Records the first run if a reporter needs one, and no finding has any. */
-async function withRecordedRun(loaded: Loaded, result: Result, plan: Plan): Promise<Result> {
+async function withRecordedRun(loaded: Loaded, result: Result, plan: RunnerPlan): Promise<Result> {
   const { sweep, findings, stopped } = result;
   if (!plan.isRecorded || findings.length > 0 || plan.signal?.aborted) return result;
   const first = sweep.outcomes.find(({ methodResults }) => methodResults?.progress === undefined);

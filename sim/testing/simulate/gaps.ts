@@ -3,7 +3,7 @@ import { distinctBy } from '../../check/collections.ts';
 import type { Outcome, Scenario, SweepReason } from '../../engine/index.ts';
 import type { Searchable } from '../../engine/search/method.ts';
 import { unexercised } from '../../engine/search/unproven.ts';
-import type { Evidence } from '../cases.ts';
+import type { CountedRuns } from '../cases.ts';
 import { crashesIn, type TestRun } from './search.ts';
 
 type Runs = readonly TestRun<unknown>[];
@@ -12,7 +12,7 @@ type Runs = readonly TestRun<unknown>[];
 const cutShortShareMax = 2 / 3;
 
 /** A run that has ended before its body has does not count. Nor do the faults that the body has injected itself. */
-export function evidenceIn(searched: Searchable, runs: Runs): Evidence {
+export function evidenceIn(searched: Searchable, runs: Runs): CountedRuns {
   const { nemesis } = searched.scenario;
   const whole = runs.filter(({ isCutShort, hasFailed }) => hasFailed || !isCutShort);
   const outcomes = whole.map(({ outcome }) => outcome);

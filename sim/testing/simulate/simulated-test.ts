@@ -7,7 +7,7 @@ import { looksTolerated } from '../../sweep/findings/identity.ts';
 import type { Examiner } from '../../sweep/findings/triage.ts';
 import type { Loaded } from '../../sweep/load/load.ts';
 import { discard } from '../calling-property.ts';
-import { type Cases, type Evidence, furtherSeedsMax, mayFailTest, runCases, runWith } from '../cases.ts';
+import { type Cases, type CountedRuns, furtherSeedsMax, mayFailTest, runCases, runWith } from '../cases.ts';
 import { print } from '../exits.ts';
 import type { TestLocation } from '../location.ts';
 import type { SavedFailure, SavedFailures, TestCase } from '../saved-failures.ts';
@@ -191,7 +191,7 @@ export class SimulatedTest<Plan> implements Cases<TestCase<Plan>, TestRun<Plan>>
     return this.#parts.loaded;
   }
 
-  evidenceIn(runs: readonly TestRun<Plan>[]): Evidence {
+  evidenceIn(runs: readonly TestRun<Plan>[]): CountedRuns {
     return evidenceIn(this.#parts.loaded, runs);
   }
 
