@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import type { NemesisRun } from '../../../sim/engine/search/nemesis/script.ts';
 import { watchSteps } from '../../../sim/engine/search/nemesis/steps.ts';
-import { AimedFaults } from '../../../sim/engine/search/strategies/events/aimed-faults.ts';
+import { startAimedFaults } from '../../../sim/engine/search/strategies/events/aimed-faults.ts';
 import { Faults } from '../../../sim/engine/world/faults/faults.ts';
 import { Nemesis } from '../../../sim/engine/world/faults/nemesis.ts';
 import { FaultScript } from '../../../sim/engine/world/faults/script.ts';
@@ -255,11 +255,11 @@ describe('a nemesis that waits for events', () => {
 
   test('kills hosts between two effects of a turn, and a script repeats that', async () => {
     const { arrived, lines } = await arrivals((world, faults) =>
-      new AimedFaults({
+      startAimedFaults({
         world,
         kind: { isCluster: true },
         nemesis: new Nemesis(world, faults, kills, 3 * seconds),
-      } as NemesisRun).start(),
+      } as NemesisRun),
     );
     const interrupted = lines.filter(
       ({ fault }) => fault.kind === 'kill' && fault.afterEffects?.some((n) => n > 0),

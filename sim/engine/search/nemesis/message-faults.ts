@@ -3,7 +3,6 @@
 import { drawable, type RandomStream } from '../../kernel/choices.ts';
 import type { Nemesis } from '../../world/faults/nemesis.ts';
 import type { Machine } from '../../world/machines/machine.ts';
-import type { Timeouts } from '../../world/machines/timeouts.ts';
 import type { MessageKind, Packet } from '../../world/network/packet.ts';
 import { Segment } from '../../world/sockets/segments.ts';
 import { build, type MessageFate } from './faults.ts';
@@ -57,39 +56,29 @@ const eventsPerHit = 100;
 /** A message is held for at most so many of the longest timeouts. */
 const heldTimeoutsMax = 8;
 
-export class MessageFaults {
-  readonly #run: NemesisRun;
-  readonly #timeouts: Timeouts;
-  readonly #style: Style;
-  readonly #prefix: string;
-  /** The tasks that wait for a packet to arrive. A task returns true when it is done. */
-  #onArrival: ((packet: Packet) => boolean)[] = [];
-  /** The tasks that wait for a write to be acknowledged. They also return true when they are done. */
-  #onWrite: (() => boolean)[] = [];
+/** @param owner begins the labels of its faults, if a run calls this more than once */
+export function messageFaults(run: NemesisRun, { spans, isolates, ...style }: Style, owner?: string) {
+  const { world, nemesis, faults } = run;
+  const prefix = owner === undefined ? '' : `${owner} `;
+  const fates = style.fates.filter((fate) => allowedFates(nemesis).includes(fate));
+  const timeouts = watchTimeouts(run);
+  /** The tasks that wait for a packet to arrive, and for a write to be acknowledged. A task returns true when it is done. */
+  let onArrival: ((packet: Packet) => boolean)[] = [];
+  let onWrite: (() => boolean)[] = [];
   /** The messages that wait for `releaseAll`. */
-  readonly #unassigned: Held[] = [];
-  #count = 0;
-
-  /** @param owner begins the labels of its faults, if a run may have another instance */
-  constructor(run: NemesisRun, style: Style, owner?: string) {
-    this.#prefix = owner === undefined ? '' : `${owner} `;
-    this.#run = run;
-    const allowed = allowedFates(run.nemesis);
-    this.#style = { ...style, fates: style.fates.filter((fate) => allowed.includes(fate)) };
-    this.#timeouts = watchTimeouts(run);
-    watchSteps(run.world, {
-      received: ({ packet }) => {
-        if (this.#onArrival.length > 0) this.#onArrival = this.#onArrival.filter((hears) => !hears(packet));
-      },
-      acknowledged: () => {
-        this.#onWrite = this.#onWrite.filter((hears) => !hears());
-      },
-    });
-  }
+  const unassigned: Held[] = [];
+  let hits = 0;
+  watchSteps(world, {
+    received({ packet }) {
+      if (onArrival.length > 0) onArrival = onArrival.filter((hears) => !hears(packet));
+    },
+    acknowledged() {
+      onWrite = onWrite.filter((hears) => !hears());
+    },
+  });
 
   /** Hits many of the first messages of each kind, and fewer and fewer of the later ones: most votes, but hardly any heartbeat. */
-  hitRareKinds(): void {
-    const { world } = this.#run;
+  function hitRareKinds(): void {
     const random = world.choices.stream('rare kinds');
     const sent = new Map<MessageKind, number>();
     const [atFirst, inTheEnd] = [random.pick([2, 4]), random.pick([4, 12, 40])];
@@ -97,24 +86,22 @@ export class MessageFaults {
       sent: (message) => {
         const count = sent.get(message.packet.kind) ?? 0;
         sent.set(message.packet.kind, count + 1);
-        if (random.chance([1, Math.min(inTheEnd, atFirst + (count >> 2))])) this.hit(message);
+        if (random.chance([1, Math.min(inTheEnd, atFirst + (count >> 2))])) hit(message);
       },
     });
   }
 
   /** To be called when a message is sent. */
-  hit(message: PeerMessage): void {
-    const { world, faults, nemesis } = this.#run;
+  function hit(message: PeerMessage): void {
     const { from, packet } = message;
-    const { fates, spans } = this.#style;
-    const isSpent = this.#count >= hitsAtFirst + world.loop.event / eventsPerHit;
+    const isSpent = hits >= hitsAtFirst + world.loop.event / eventsPerHit;
     if (fates.length === 0 || isSpent || !nemesis.warmUp.isOver || world.nowUs >= nemesis.untilUs) return;
-    this.#count += 1;
-    const label = `${this.#prefix}message ${this.#count}`;
+    hits += 1;
+    const label = `${prefix}message ${hits}`;
     const random = world.choices.stream(`${label} fate`);
     const fate = random.pick(fates);
     if (fate === 'sender restarts') {
-      restartInstantly(this.#run, from, label);
+      restartInstantly(run, from, label);
       return;
     }
     // A call takes the first reply, and ignores all others. TCP ignores every copy.
@@ -129,74 +116,76 @@ export class MessageFaults {
       // A reply that comes later would be ignored.
       const usefulUs = isReply(packet)
         ? packet.call!.timeoutAtUs - world.nowUs
-        : heldTimeoutsMax * this.#longestUs;
+        : heldTimeoutsMax * longestUs();
       release(Math.max(0, Math.floor((usefulUs * 15) / 16)));
       if (fate === 'lost') return;
-      if (spans.length === 0) this.#unassigned.push({ ...message, label, random, release });
-      else this.#holdAcross(random.pick(spans), { ...message, label, random, release });
+      if (spans.length === 0) unassigned.push({ ...message, label, random, release });
+      else holdAcross(random.pick(spans), { ...message, label, random, release });
     });
   }
 
   /** The machines to which `releaseAll` would deliver a request. */
-  get receivers(): Machine[] {
-    return this.#unassigned.filter(({ packet }) => !isReply(packet)).map(({ to }) => to);
+  function receivers(): Machine[] {
+    return unassigned.filter(({ packet }) => !isReply(packet)).map(({ to }) => to);
   }
 
-  releaseAll(): void {
-    for (const { release } of this.#unassigned.splice(0)) release();
+  function releaseAll(): void {
+    for (const { release } of unassigned.splice(0)) release();
   }
 
-  get #longestUs(): number {
-    return this.#timeouts.all.at(-1) ?? drawable(this.#run.nemesis.typicalGapUs);
+  function longestUs(): number {
+    return timeouts.all.at(-1) ?? drawable(nemesis.typicalGapUs);
   }
 
-  #holdAcross(span: FaultSpan, held: Held): void {
+  function holdAcross(span: FaultSpan, held: Held): void {
     const { from, to, packet, random, release } = held;
     switch (span) {
       case 'timeout':
         // A reply arrives just before its call times out in any case.
-        if (!isReply(packet)) release(this.#timeouts.near(random.below(this.#longestUs), random));
+        if (!isReply(packet)) release(timeouts.near(random.below(longestUs()), random));
         break;
       case 'retry':
-        this.#awaitSuccessors(held, () => true);
+        awaitSuccessors(held, () => true);
         break;
       case 'restart':
-        this.#awaitRestart(held);
+        awaitRestart(held);
         break;
       case 'election':
-        this.#isolate(isReply(packet) ? to : random.pick([to, from]), held);
-        this.#awaitSuccessors(held, (other) => other.from !== packet.from);
+        isolate(isReply(packet) ? to : random.pick([to, from]), held);
+        awaitSuccessors(held, (other) => other.from !== packet.from);
         break;
       case 'write':
-        this.#awaitWrites(held);
+        awaitWrites(held);
     }
   }
 
   /** Restarts the receiver between two messages: once it has reacted to another one. Or restarts the sender, which forgets this one. */
-  #awaitRestart({ from, to, packet, label, random, release }: Held): void {
-    const { world } = this.#run;
+  function awaitRestart({ from, to, packet, label, random, release }: Held): void {
     const isSender = isReply(packet) || random.below(4) === 0;
     const machine = isSender ? from : to;
     const { boots } = machine;
     let left = 1 + random.below(2);
     const unsubscribe = watchSteps(world, {
       sent: (next) => {
-        if (next.from === machine && --left === 0) restartInstantly(this.#run, machine, `${label} restart`);
+        if (next.from === machine && --left === 0) restartInstantly(run, machine, `${label} restart`);
       },
       turn: ({ index, incarnation }) => {
         const isBack = index === machine.index && machine.boots > boots && incarnation !== undefined;
         if (!isBack || !(isSender || listens(machine, world, packet.kind))) return;
         unsubscribe();
-        release(isSender ? random.below(drawable(this.#run.nemesis.typicalGapUs)) : 0);
+        release(isSender ? random.below(drawable(nemesis.typicalGapUs)) : 0);
       },
     });
-    after(world, this.#longestUs, unsubscribe);
+    after(world, longestUs(), unsubscribe);
   }
 
   /** Releases a message after a few later ones of its kind have reached the same machine. */
-  #awaitSuccessors({ packet: heldPacket, random, release }: Held, counts: (packet: Packet) => boolean): void {
+  function awaitSuccessors(
+    { packet: heldPacket, random, release }: Held,
+    counts: (packet: Packet) => boolean,
+  ): void {
     let left = random.pick([1, 1, 2, 3]);
-    this.#onArrival.push((packet) => {
+    onArrival.push((packet) => {
       if (
         packet !== heldPacket &&
         packet.kind === heldPacket.kind &&
@@ -210,23 +199,24 @@ export class MessageFaults {
   }
 
   /** Releases a message after a few writes. Its sender may then be cut off, so that it cannot repair what the message has done. */
-  #awaitWrites(held: Held): void {
+  function awaitWrites(held: Held): void {
     let left = held.random.pick([1, 1, 2, 3]);
-    this.#onWrite.push(() => {
+    onWrite.push(() => {
       left -= 1;
       if (left > 0) return false;
       held.release();
-      if (held.random.below(4) === 0) this.#isolate(held.from, held);
+      if (held.random.below(4) === 0) isolate(held.from, held);
       return true;
     });
   }
 
   /** Cuts a server off from the others until they have replaced it. Clients still reach it. */
-  #isolate(machine: Machine, { label, random }: Held): void {
-    const { world, nemesis } = this.#run;
+  function isolate(machine: Machine, { label, random }: Held): void {
     const fault = build.isolate(machine);
-    if (!this.#style.isolates || !world.serverMachines.includes(machine) || !nemesis.allows(fault)) return;
-    const lastsUs = this.#longestUs * random.pick([1, 2, 3]);
+    if (!isolates || !world.serverMachines.includes(machine) || !nemesis.allows(fault)) return;
+    const lastsUs = longestUs() * random.pick([1, 2, 3]);
     soon(world, () => nemesis.begin({ label: `${label} isolation`, fault, lastsUs }));
   }
+
+  return { hit, hitRareKinds, receivers, releaseAll };
 }

@@ -1,8 +1,11 @@
 /** Ways to mix the random faults of the nemesis with those of a strategy. */
+import type { HostId } from '../../../../protocols/host.ts';
 import type { RandomStream } from '../../kernel/choices.ts';
 import type { Strategy } from '../../run/strategy.ts';
-import type { PlannedFault } from '../../world/faults/nemesis.ts';
+import type { Nemesis, PlannedFault } from '../../world/faults/nemesis.ts';
+import type { Machine } from '../../world/machines/machine.ts';
 import type { FaultKind } from '../../world/spec.ts';
+import { build } from './faults.ts';
 import type { NemesisRun } from './script.ts';
 
 /**
@@ -47,6 +50,17 @@ export function startWithPartner(run: NemesisRun, partners: readonly Strategy[])
   if (partner?.appliesTo({ ...scenario, varied: settings.map(({ path }) => ({ path })) }))
     partner.install(run);
   else startThinned(run, random.pick([1, 2, 4]));
+}
+
+/** A fault of a kind as the nemesis would draw it, but for these machines. Undefined if it does not have that kind. */
+export function drawFor(
+  nemesis: Nemesis,
+  kind: FaultKind,
+  victims: readonly (Machine | HostId)[],
+  label?: string,
+) {
+  const draft = nemesis.draftOf(kind, label);
+  return draft && { label: draft.label, fault: build.aimedAt(nemesis.drawFault(draft), victims) };
 }
 
 /** Each item with odds of one half, or all of them if that leaves none. */

@@ -2,11 +2,13 @@
  * The faults that are aimed at a step. A new row is tried by the bodies and workloads of tests, by the phase of single faults, by the
  * strategy `steps`, and by the search for end states, which only tries those that hit one machine at a `call`. It changes their seeds.
  */
+
 import type { Nemesis } from '../../world/faults/nemesis.ts';
 import type { Machine } from '../../world/machines/machine.ts';
 import type { Fault, FaultKind } from '../../world/spec.ts';
 import type { World } from '../../world/world.ts';
 import { build } from './faults.ts';
+import { drawFor } from './odds.ts';
 import type { PeerMessage } from './steps.ts';
 
 /**
@@ -57,8 +59,7 @@ const drawn = (kind: FaultKind, victimsOf = (victim: Machine) => [victim]) =>
   ({
     needs: [kind],
     only: ['tests'],
-    build: ({ victim }, nemesis) =>
-      build.aimedAt(nemesis!.drawFault(nemesis!.draftOf(kind)!), victimsOf(victim)),
+    build: ({ victim }, nemesis) => drawFor(nemesis!, kind, victimsOf(victim))!.fault,
   }) satisfies Partial<AimedFault>;
 
 export const lostMessage: AimedFault = {

@@ -15,8 +15,8 @@ import { isOpen } from '../../scenario/open.ts';
 import { createSampler, medianUs } from '../../world/distribution.ts';
 import { allowsFault } from '../../world/faults/permissions.ts';
 import { build } from '../nemesis/faults.ts';
-import { MessageFaults } from '../nemesis/message-faults.ts';
-import { startThinned } from '../nemesis/odds.ts';
+import { messageFaults } from '../nemesis/message-faults.ts';
+import { drawFor, startThinned } from '../nemesis/odds.ts';
 import {
   after,
   type NemesisRun,
@@ -88,12 +88,12 @@ function keepSplitting(run: NemesisRun, replicas: readonly HostId[]): void {
   const cutsPartly =
     isShort && nemesis.permissions.allows('partition', 'bridge') && choices.chance([1, 3], 'cuts partly');
   const lateMessages = endings.includes('late message')
-    ? new MessageFaults(run, { fates: ['held'], spans: ['timeout'] })
+    ? messageFaults(run, { fates: ['held'], spans: ['timeout'] })
     : undefined;
   /** Messages that arrive just as the majority changes, when their senders can no longer repair what they do. */
   const stragglers =
     lateMessages === undefined && style.below(2) === 1 && isOneCluster
-      ? new MessageFaults(run, { fates: ['copied', 'copied', 'copied', 'held'], spans: [] })
+      ? messageFaults(run, { fates: ['copied', 'copied', 'copied', 'held'], spans: [] })
       : undefined;
 
   /** The replicas, ordered so that the majority comes first. */
@@ -171,8 +171,8 @@ function keepSplitting(run: NemesisRun, replicas: readonly HostId[]): void {
   }
 
   function distort(kind: 'pause' | 'clock', server: HostId, lastsUs: number): void {
-    const draft = nemesis.draftOf(kind, `${label} ${kind}`);
-    if (draft) nemesis.begin({ ...draft, fault: build.aimedAt(nemesis.drawFault(draft), [server]), lastsUs });
+    const drawn = drawFor(nemesis, kind, [server], `${label} ${kind}`);
+    if (drawn) nemesis.begin({ ...drawn, lastsUs });
   }
 
   function sent(message: PeerMessage): void {

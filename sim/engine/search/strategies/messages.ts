@@ -6,7 +6,7 @@
 import type { Strategy } from '../../run/strategy.ts';
 import { systemKindOf } from '../../scenario/kind.ts';
 import { allowsFault } from '../../world/faults/permissions.ts';
-import { allowedFates, MessageFaults, spans } from '../nemesis/message-faults.ts';
+import { allowedFates, messageFaults, spans } from '../nemesis/message-faults.ts';
 import { someOf, startThinned } from '../nemesis/odds.ts';
 import { withNemesis } from '../nemesis/script.ts';
 
@@ -22,6 +22,6 @@ export const messages: Strategy = {
     const random = run.world.choices.stream('messages');
     startThinned(run, random.pick([4, 2, 1]));
     const fates = someOf(allowedFates(run.nemesis), random);
-    new MessageFaults(run, { fates, spans: someOf(spans, random), isolates: true }).hitRareKinds();
+    messageFaults(run, { fates, spans: someOf(spans, random), isolates: true }).hitRareKinds();
   }),
 };

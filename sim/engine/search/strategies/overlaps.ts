@@ -10,7 +10,7 @@ import { systemKindOf } from '../../scenario/kind.ts';
 import { createSampler } from '../../world/distribution.ts';
 import { allowsFault } from '../../world/faults/permissions.ts';
 import { build } from '../nemesis/faults.ts';
-import { allowedFates, MessageFaults } from '../nemesis/message-faults.ts';
+import { allowedFates, messageFaults } from '../nemesis/message-faults.ts';
 import { startThinned } from '../nemesis/odds.ts';
 import { type NemesisRun, playAfterWarmUp, type Script, sleep, withNemesis } from '../nemesis/script.ts';
 import { isReply, watchSteps } from '../nemesis/steps.ts';
@@ -65,7 +65,7 @@ function keepBridging(run: NemesisRun, replicas: readonly HostId[]): void {
     return;
   }
   // A request of one side waits until the machine in the middle has answered the other side, and has been restarted.
-  const late = new MessageFaults(run, { fates: ['held'], spans: ['restart'] });
+  const late = messageFaults(run, { fates: ['held'], spans: ['restart'] });
   const odds = [1, random.pick([3, 6])] as const;
   watchSteps(world, {
     sent(message) {

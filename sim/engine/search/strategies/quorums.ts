@@ -9,7 +9,7 @@ import { replicasAmong } from '../../scenario/hosts.ts';
 import { systemKindOf } from '../../scenario/kind.ts';
 import { allowsFault } from '../../world/faults/permissions.ts';
 import type { World } from '../../world/world.ts';
-import { type Fate, type FaultSpan, MessageFaults } from '../nemesis/message-faults.ts';
+import { type Fate, type FaultSpan, messageFaults } from '../nemesis/message-faults.ts';
 import { startThinned } from '../nemesis/odds.ts';
 import { withNemesis } from '../nemesis/script.ts';
 import { starveMessages } from '../nemesis/starvation.ts';
@@ -30,7 +30,7 @@ export const quorums: Strategy = {
     const replicas = new Set(replicasAmong(world).map((id) => world.indexOf(id)));
     const spare = Math.floor((replicas.size - 1) / 2);
     startThinned(run, spare === 0 ? 4 : random.pick([0, 1, 2]));
-    const faults = new MessageFaults(run, { fates: random.pick(fateMixes), spans: random.pick(spanMixes) });
+    const faults = messageFaults(run, { fates: random.pick(fateMixes), spans: random.pick(spanMixes) });
     onBroadcast(world, replicas, (messages) => {
       for (const message of random.shuffled(messages).slice(0, spare)) faults.hit(message);
     });

@@ -2,7 +2,7 @@
 
 import type { RandomStream } from '../../../kernel/choices.ts';
 import type { TurnPoint } from '../../../world/faults/context.ts';
-import type { FaultDraft, Nemesis, PlannedFault } from '../../../world/faults/nemesis.ts';
+import type { FaultDraft, PlannedFault } from '../../../world/faults/nemesis.ts';
 import type { Machine } from '../../../world/machines/machine.ts';
 import type { Timeouts } from '../../../world/machines/timeouts.ts';
 import type { Fault, FaultOf } from '../../../world/spec.ts';
@@ -36,76 +36,61 @@ function nearTimeout(planned: PlannedFault, timeouts: Timeouts, { choices }: Wor
   return { ...planned, lastsUs, fault: { ...fault, delay } };
 }
 
-export class AimedFaults {
-  readonly kinds: EventKinds;
-  readonly #timeouts: Timeouts;
-  readonly #run: NemesisRun;
-  readonly #nemesis: Nemesis;
-
-  constructor(run: NemesisRun) {
-    this.#timeouts = watchTimeouts(run);
-    this.kinds = new EventKinds(run.world);
-    this.#run = run;
-    this.#nemesis = run.nemesis;
-  }
-
-  /** Starts the nemesis, and lets half of its faults wait. */
-  start(): void {
-    this.#nemesis.start((draft) => {
-      const planned = this.#plan(draft);
-      if (this.#run.world.choices.below(2, `${draft.label} waits`) === 0) this.#nemesis.begin(planned);
-      else play(this.#run.world, this.#beginAtEvent(planned));
-    });
-  }
+/** Starts the nemesis, and lets half of its faults wait. */
+export function startAimedFaults(run: NemesisRun) {
+  const { world, nemesis } = run;
+  const { permissions } = nemesis;
+  const timeouts = watchTimeouts(run);
+  const kinds = new EventKinds(world);
+  nemesis.start((draft) => {
+    const planned = plan(draft);
+    if (world.choices.below(2, `${draft.label} waits`) === 0) nemesis.begin(planned);
+    else play(world, beginAtEvent(planned));
+  });
 
   /** Starts one more fault now, on this machine if it is one for a random machine. */
-  inject(machine: Machine): void {
-    const planned = this.#plan(this.#nemesis.draft());
-    this.#nemesis.begin({ ...planned, fault: this.#aimedAt(planned.fault, machine) });
+  function inject(machine: Machine): void {
+    const planned = plan(nemesis.draft());
+    nemesis.begin({ ...planned, fault: aimedAt(planned.fault, machine) });
   }
 
   /** The servers that a kill may affect. */
-  serversAmong({ targets }: FaultOf<'kill'>): readonly Machine[] {
+  function serversAmong({ targets }: FaultOf<'kill'>): readonly Machine[] {
     if (targets === 'one-client') return [];
-    const { serverMachines } = this.#run.world;
-    const { permissions } = this.#nemesis;
-    return serverMachines.filter((machine) =>
+    return world.serverMachines.filter((machine) =>
       typeof targets === 'string' ? permissions.mayTarget(machine) : targets.includes(machine.id),
     );
   }
 
   /** Aims a fault for one random machine at this one, if the nemesis may target it. */
-  #aimedAt(fault: Fault, machine: Machine): Fault {
-    const isFree =
-      'targets' in fault && fault.targets === 'one' && this.#nemesis.permissions.mayTarget(machine);
+  function aimedAt(fault: Fault, machine: Machine): Fault {
+    const isFree = 'targets' in fault && fault.targets === 'one' && permissions.mayTarget(machine);
     return isFree ? build.aimedAt(fault, machine) : fault;
   }
 
-  #plan(draft: FaultDraft): PlannedFault {
-    const planned = nearTimeout(this.#nemesis.plan(draft), this.#timeouts, this.#run.world);
+  function plan(draft: FaultDraft): PlannedFault {
+    const planned = nearTimeout(nemesis.plan(draft), timeouts, world);
     const { fault, label } = planned;
     // Heartbeats hide what a late copy of a rare message would do.
-    const isRare = fault.kind === 'packet' && this.#run.world.choices.below(2, `${label} how`) === 1;
+    const isRare = fault.kind === 'packet' && world.choices.below(2, `${label} how`) === 1;
     if (!isRare) return planned;
-    const targets = this.#nemesis.permissions.mayTargetAll ? 'all' : fault.targets;
+    const targets = permissions.mayTargetAll ? 'all' : fault.targets;
     return { ...planned, fault: { ...fault, targets, rare: true } };
   }
 
-  *#beginAtEvent({ label, fault, lastsUs }: PlannedFault): Script {
-    const { world } = this.#run;
+  function* beginAtEvent({ label, fault, lastsUs }: PlannedFault): Script {
     const random = world.choices.stream(`${label} waits for`);
-    const timeoutUs = timeoutGaps * this.#nemesis.drawGapUs(`${label} patience`);
+    const timeoutUs = timeoutGaps * nemesis.drawGapUs(`${label} patience`);
     const moment = world.choices.stream(`${label} moment`);
     if (fault.kind === 'kill' && moment.below(2) === 1) lastsUs = Math.min(lastsUs, moment.below(quickUsMax));
     const awaitEvent = (end: (due: Due) => void) => {
       const endLater = (aimed: Fault, afterUs = 0) => after(world, 1 + afterUs, () => end([aimed]));
-      if (fault.kind !== 'kill')
-        this.kinds.afterEvent(random, ({ machine }) => endLater(this.#aimedAt(fault, machine)));
-      else if (!this.#awaitShortcut({ label, fault, lastsUs: timeoutUs }, moment, endLater))
-        this.kinds.beforeEffect(random, (point) => end([this.#aimedAt(fault, point.machine), point]));
+      if (fault.kind !== 'kill') kinds.afterEvent(random, ({ machine }) => endLater(aimedAt(fault, machine)));
+      else if (!awaitShortcut({ label, fault, lastsUs: timeoutUs }, moment, endLater))
+        kinds.beforeEffect(random, (point) => end([aimedAt(fault, point.machine), point]));
     };
     const [aimed, interrupts] = (yield* next(awaitEvent, sleep(timeoutUs))) ?? [fault];
-    this.#nemesis.begin({ label, fault: aimed, lastsUs }, interrupts);
+    nemesis.begin({ label, fault: aimed, lastsUs }, interrupts);
   }
 
   /**
@@ -113,20 +98,18 @@ export class AimedFaults {
    * in which that matters. Returns false if the kill should wait for something else.
    * @param waiting the kill, and how long it waits at most. The faults that provoke a shortcut last as long
    */
-  #awaitShortcut(
+  function awaitShortcut(
     waiting: PlannedFault & { readonly fault: FaultOf<'kill'> },
     random: RandomStream,
     begin: (kill: Fault, afterUs?: number) => void,
   ): boolean {
     const { label, fault: kill, lastsUs } = waiting;
-    const { world, nemesis } = this.#run;
-    const { permissions } = nemesis;
-    const among = this.serversAmong(kill);
+    const among = serversAmong(kill);
     const choice = random.below(8);
     if (among.length === 0 || choice === 7) return false;
     // The restart shows whether the new file has everything that is needed.
     if (choice < 2) {
-      this.kinds.atReplacement(among, ({ machine }) => begin(build.crash([machine], 'keep')));
+      kinds.atReplacement(among, ({ machine }) => begin(build.crash([machine], 'keep')));
       return true;
     }
     if (kill.storage === 'keep' || !permissions.allowsStorage('lose-all')) return false;
@@ -136,7 +119,7 @@ export class AimedFaults {
     const provoke = (fault: Fault) => nemesis.inject(fault, { label: `${label} ${fault.kind}`, forUs });
     provoke(build.slowDisk(targets, { dist: 'exponential', meanUs: 30_000 }));
     if (choice < 4)
-      return this.kinds.atSendBeforeSync(random, among, ({ machine }) =>
+      return kinds.atSendBeforeSync(random, among, ({ machine }) =>
         begin(build.crash([machine], 'lose-all')),
       );
     // Most shortcuts are for requests that arrive again before the disk has the first copy.
@@ -144,9 +127,13 @@ export class AimedFaults {
     // What one server has not stored, others may have. If all lose their power, nothing hides the mistake.
     const isOutage = mayTargetAll && permissions.downMax === undefined && random.below(2) === 1;
     const afterUs = isOutage ? random.below(outageUsMax) : 0;
-    this.kinds.afterEarlyAnswer(among, (machine) =>
+    kinds.afterEarlyAnswer(among, (machine) =>
       begin(build.crash(isOutage ? among : [machine], 'lose-all'), afterUs),
     );
     return true;
   }
+
+  return { kinds, inject, serversAmong };
 }
+
+export type AimedFaults = ReturnType<typeof startAimedFaults>;

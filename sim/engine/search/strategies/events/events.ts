@@ -12,7 +12,7 @@ import type { EventKinds } from '../../nemesis/event-kinds.ts';
 import { build } from '../../nemesis/faults.ts';
 import { endShortRunAfter, type NemesisRun, type Script, soon, withNemesis } from '../../nemesis/script.ts';
 import { watchSteps } from '../../nemesis/steps.ts';
-import { AimedFaults, quickUsMax } from './aimed-faults.ts';
+import { type AimedFaults, quickUsMax, startAimedFaults } from './aimed-faults.ts';
 
 export const events: Strategy = {
   name: 'events',
@@ -20,8 +20,7 @@ export const events: Strategy = {
   appliesTo: ({ nemesis }) => nemesis !== undefined,
   install: withNemesis((run) => {
     const { world, nemesis } = run;
-    const aimed = new AimedFaults(run);
-    aimed.start();
+    const aimed = startAimedFaults(run);
     aimed.kinds.atEachFirst(({ machine }) => {
       if (world.choices.chance(oddsOfFirsts, 'fault after a first event'))
         soon(world, () => aimed.inject(machine));

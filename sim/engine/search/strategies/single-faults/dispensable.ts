@@ -9,9 +9,8 @@ import type { Machine } from '../../../world/machines/machine.ts';
 import { build } from '../../nemesis/faults.ts';
 import { isInForce } from '../../nemesis/open-faults.ts';
 import type { Script } from '../../nemesis/script.ts';
-import { lostWith } from './lost-replicas.ts';
 import type { RoundKind } from './round.ts';
-import type { RoundSession } from './session.ts';
+import { lostWith, type RoundSession } from './session.ts';
 
 /** So many writes in a row must be answered. A single one may just have gone to another shard. */
 const streak = 8;

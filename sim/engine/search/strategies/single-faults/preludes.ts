@@ -4,8 +4,7 @@ import type { Machine } from '../../../world/machines/machine.ts';
 import { build } from '../../nemesis/faults.ts';
 import { isInForce } from '../../nemesis/open-faults.ts';
 import type { Script } from '../../nemesis/script.ts';
-import { lostWith } from './lost-replicas.ts';
-import { type RoundSession, writesMax } from './session.ts';
+import { lostWith, type RoundSession, writesMax } from './session.ts';
 
 /**
  * Keeps a follower down until the others have discarded the log that it needs. Once it is back, a write is accepted that some of the

@@ -23,6 +23,12 @@ export const writesMax = { count: 600, events: 12_000 };
 
 export const isOfLocks = ({ workload }: SearchSubject): boolean => workload?.type === 'mutex';
 
+/** This replica and the next ones. They are always the same, so that a run only loses those that the system has been seen to do without. */
+export function lostWith({ replicas }: Attacker, replica: Machine, count: number): Machine[] {
+  const at = replicas.indexOf(replica);
+  return [...replicas.slice(at), ...replicas.slice(0, at)].slice(0, count);
+}
+
 export class RoundSession {
   readonly attacker: Attacker;
   readonly readers: readonly Reader[];

@@ -10,9 +10,8 @@ import { build } from '../../nemesis/faults.ts';
 import type { AttemptedFault } from '../../nemesis/open-faults.ts';
 import type { Script } from '../../nemesis/script.ts';
 import { type AimedFault, aimedFaultsFor, cutLink, lostMessage, type StepType } from '../../nemesis/table.ts';
-import { lostWith } from './lost-replicas.ts';
 import { catchUpFromFarBehind, removeWhileCutOff } from './preludes.ts';
-import type { RoundSession } from './session.ts';
+import { lostWith, type RoundSession } from './session.ts';
 import { clientRoles, isClientRole, isOfClient, type Occurrence } from './step-names.ts';
 
 /**

@@ -1,4 +1,4 @@
-/** The strategies in which a `Director` decides when clients act, and the branches in which one takes over at a near miss. */
+/** The strategies in which a director decides when clients act, and the branches in which one takes over at a near miss. */
 
 import { weightedTimeouts } from '../../../run/settings/calibration.ts';
 import { createSetting } from '../../../run/settings/chosen.ts';
@@ -22,7 +22,7 @@ import {
 import { includingClients, mayGoOn, overstaying } from '../../nemesis/settings.ts';
 import { watchTimeouts } from '../../nemesis/steps.ts';
 import { planStop, stoppingKinds } from '../../nemesis/stops.ts';
-import { Director, type RunKnowledge } from './director.ts';
+import { direct, type RunKnowledge } from './director.ts';
 
 /** The safety phase ends after so many timeouts or events, even if steps are left. */
 const [timeoutsMax, eventsMax] = [400, 4000];
@@ -95,7 +95,7 @@ export const steps: Strategy = {
     if (!mayDirect(run)) return run.nemesis.start();
     takeOver(run);
     const knowledge = watch(run);
-    run.nemesis.warmUp.afterwards(() => new Director(run, knowledge, 'steps').start());
+    run.nemesis.warmUp.afterwards(() => direct(run, knowledge, 'steps'));
   }),
 };
 
@@ -146,7 +146,7 @@ export const injectAtBranches = withNemesis((first) => {
     run = { ...run, nemesis: nemesis.handOver() };
     // From now on, the steps decide when the safety phase ends.
     holdSafety(run);
-    new Director(run, knowledge, `${label} steps`).pressOn(actor, random.pick([0, 0, 1, 2, 4]));
+    direct(run, knowledge, `${label} steps`, { actor, steps: random.pick([0, 0, 1, 2, 4]) });
   };
   for (const [place, { atUs }] of seed.redraws.entries()) {
     const knowledge = watch(run);
