@@ -3,9 +3,10 @@ import { plainPalette } from '../../reports/index.ts';
 import { Announcements } from '../../sim/cli/terminal/announcements.ts';
 import type { Terminal } from '../../sim/cli/terminal/terminal.ts';
 import type { Finding } from '../../sim/engine/index.ts';
+import { createCatalogue } from '../../sim/engine/index.ts';
 import type { Loaded } from '../../sim/sweep/load/load.ts';
 
-const loaded = { name: 'store', file: 'store.yaml' } as Loaded;
+const loaded = { name: 'store', file: 'store.yaml', catalogue: createCatalogue() } as Loaded;
 const violation = { check: 'durable', message: 'x was lost', about: {} };
 const finding = { outcome: { seed: '1', violations: [violation] } } as unknown as Finding;
 
