@@ -22,7 +22,7 @@ export type StepType = 'datagram' | 'call' | 'link' | 'sending' | 'write' | 'ope
 type TableUser = 'tests' | 'single-faults' | 'steps' | 'end states';
 
 /** What a fault is aimed at. */
-export interface FaultAim {
+interface FaultAim {
   /** One of the machines of the step, in case the fault hits a single one. */
   readonly victim: Machine;
   /** Present if a message has been sent. */
