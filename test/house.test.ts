@@ -795,6 +795,18 @@ describe('the source code', async () => {
     expect(merging.map(({ path }) => path)).toEqual([]);
   });
 
+  test.each(['batchesOf', 'triage'])('has one loop over seeds, which alone calls %s', (name) => {
+    const callers = sources.filter(({ path, tree }) => {
+      let calls = false;
+      each(tree, (node) => {
+        calls ||=
+          ts.isCallExpression(node) && ts.isIdentifier(node.expression) && node.expression.text === name;
+      });
+      return calls && layerOf(path)?.name !== 'test';
+    });
+    expect(callers.map(({ path }) => path)).toEqual(['sim/sweep/runner/loop.ts']);
+  });
+
   test('no two layers import each other, even indirectly', () => {
     expect(cyclesIn(layerGraph(sources))).toEqual([]);
   });

@@ -1,5 +1,5 @@
 /** The command and every kind of test share one loop over seeds, so they come to the same verdicts and give the same warnings. */
-import { mkdtempSync, realpathSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdtempSync, realpathSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, relative, resolve } from 'node:path';
 import * as fc from 'fast-check';
@@ -109,11 +109,21 @@ const ways: Record<string, readonly [run: (subject: Subject) => Promise<Said>, p
   ],
 };
 
-const accept = (finding: string, program: string) =>
-  writeFileSync(
-    'skerry-accepted.yaml',
-    JSON.stringify({ accepted: [{ finding, program, scenario: 'a.test.ts', reason: 'see ticket 7' }] }),
-  );
+/** @param faultLists one for each entry */
+function accept(
+  finding: string,
+  program: string,
+  faultLists: readonly (string[] | undefined)[] = [undefined],
+): void {
+  const accepted = faultLists.map((faults) => ({
+    finding,
+    program,
+    faults,
+    scenario: 'a.test.ts',
+    reason: 'see ticket 7',
+  }));
+  writeFileSync('skerry-accepted.yaml', JSON.stringify({ accepted }));
+}
 
 const passes = (text: RegExp) => [true, expect.stringMatching(text)];
 const fails = (text: RegExp) => [false, expect.stringMatching(text)];
@@ -138,6 +148,34 @@ describe.each(Object.entries(ways))('%s', (_, [run, program]) => {
   test('does not pass if a run does not repeat', async () => {
     expect(await run({ flaw: 'remembers-runs' })).toEqual(fails(/two runs.* differed|not deterministic/));
   });
+});
+
+test('a property gives a warning once, although its counts grow', async () => {
+  const [, text] = await ways['simulate in a property']![0]({ warns: true });
+  expect(text.match(/frowns was violated/g)).toHaveLength(1);
+});
+
+test.each<[string, object, string[][]]>([
+  // Only the shrinking of a workload makes a kill milder.
+  ['a body', {}, [['crash'], ['crash', 'power loss']]],
+  ['a workload', { workload: 'kv' }, [['crash']]],
+])('an entry with faults only accepts a failure of %s that needs them', async (_, more, faults) => {
+  const body = (flaw: Flaw) => async (sim: Sim) => {
+    const [db] = await start(sim, { flaw });
+    if ('workload' in more) return db;
+    for (const value of [1, 2, 3]) {
+      await db.put('k', value).catch(() => {});
+      await db.get('k').catch(() => {});
+    }
+    return undefined;
+  };
+  const options = { faults: ['kill'], checks: ['linearizable'], seeds: 12, ...more } as object;
+  const run = (flaw: Flaw) => asTest(() => simulate(options, body(flaw)));
+  // The store keeps its data in memory.
+  accept('linearizable', 'a.test.ts', faults);
+  expect(await run('none')).toEqual(passes(/accepted.*after a (crash|power loss)/));
+  expect(existsSync('__skerry__')).toBe(false);
+  expect(await run('loses-writes')).toEqual(fails(/linearizable/));
 });
 
 describe('an accepted finding does not hide', () => {
