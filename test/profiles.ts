@@ -2,8 +2,8 @@
 import type { Catalogue, Outcome, RunOptions, Scenario } from '../sim/engine/index.ts';
 import type { Heartbeat } from '../sim/engine/kernel/heartbeat.ts';
 import type { Pump } from '../sim/engine/kernel/loop.ts';
+import type { Calibration } from '../sim/engine/run/profile/calibration.ts';
 import { missingParts, type Profile, unmeasuredProfile } from '../sim/engine/run/profile/profile.ts';
-import type { Calibration } from '../sim/engine/run/settings/calibration.ts';
 import { draw } from '../sim/engine/run/settings/draw.ts';
 import { measureSystem, type ProfileRequest } from '../sim/engine/search/profile/measure.ts';
 import { partsFor } from '../sim/engine/search/profile/needs.ts';

@@ -1,4 +1,4 @@
-/** The section `study`: what experiments have shown about a system. `search/strategies/attacks/study.ts` performs them. */
+/** The section `study`: what experiments have shown about a system. `search/profile/study.ts` performs them. */
 import { z } from 'zod';
 import type { LeaderKind } from '../world/faults/leader.ts';
 import { whenValid } from './notation/issues.ts';

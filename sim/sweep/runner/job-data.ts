@@ -30,12 +30,12 @@ export interface Shared {
 }
 
 /** The profile of a system, and the files that were read to measure it. Every result that builds on the former depends on the latter. */
-export interface Measurement {
+export interface SystemMeasurement {
   readonly profile: Profile;
   readonly filesRead: FilesRead | undefined;
 }
 
-/** Measures parts of a profile, and results in a `Measurement`. Without any parts, it only has its worker load the programs. */
+/** Measures parts of a profile, and results in a `SystemMeasurement`. Without any parts, it only has its worker load the programs. */
 export interface MeasuringJob extends Pick<JobBase, 'coverage' | 'findsCode' | 'measurement'> {
   readonly type: 'measure';
   readonly parts: readonly ProfilePart[];
@@ -47,7 +47,7 @@ export type Job = RunJob | RepeatJob | RepliesJob | OrdersJob | InspectionJob | 
 interface JobBase {
   readonly seed: string;
   /** What has been measured so far. */
-  readonly measurement?: Measurement | undefined;
+  readonly measurement?: SystemMeasurement | undefined;
   /** The index of the planted bug that is active. */
   readonly mutant?: number;
   /** Also measure what the runs of this seed exercise, or only which lines, which takes no further runs. All jobs of a worker must agree. */

@@ -10,7 +10,7 @@ import { loadCatalogue, type Resolved } from '../load/catalogue.ts';
 import type { Plugins } from '../load/plugins.ts';
 import { FirstCalls } from './coverage/first-calls.ts';
 import type { CoverageMeter } from './coverage/meter.ts';
-import type { Job, JobResult, Measurement, MeasuringJob, Shared } from './job-data.ts';
+import type { Job, JobResult, MeasuringJob, Shared, SystemMeasurement } from './job-data.ts';
 import { activeMutant } from './job-data.ts';
 import { LiveSlot } from './live-job.ts';
 import { performJob, performMeasuring } from './perform.ts';
@@ -33,12 +33,12 @@ export function work(
   plugins: Plugins,
   job: Job | MeasuringJob,
   context: JobContext,
-): Promise<JobResult | Measurement> {
+): Promise<JobResult | SystemMeasurement> {
   if (job.findsCode) firstCalls ??= new FirstCalls();
   return job.type === 'measure' ? measure(plugins, job, context) : perform(plugins, job, context);
 }
 
-async function measure(plugins: Plugins, job: MeasuringJob, context: JobContext): Promise<Measurement> {
+async function measure(plugins: Plugins, job: MeasuringJob, context: JobContext): Promise<SystemMeasurement> {
   await liveSlot.clear();
   const { scenario, catalogue, module, realTime } = await programsFor(plugins, job, context);
   if (job.coverage === 'all') meter!.noteLoading(module);

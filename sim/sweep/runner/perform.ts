@@ -34,15 +34,15 @@ import type {
   Job,
   JobResult,
   JobRunner,
-  Measurement,
   MeasuringJob,
   RepeatJob,
   RunJob,
   ShrinkJob,
+  SystemMeasurement,
 } from './job-data.ts';
 import { SharedShrinkProgress, settingsOf } from './job-data.ts';
+import { MeasuringRunner } from './measuring-runner.ts';
 import { sweepPluginsOf } from './plugin.ts';
-import { Profiler } from './profiler.ts';
 import { RunMemory } from './run-memory.ts';
 
 /** What the runs of a job have in common. */
@@ -71,7 +71,7 @@ export async function performMeasuring(
   { parts, measurement }: Pick<MeasuringJob, 'parts' | 'measurement'>,
   program: Program,
   heartbeat?: Heartbeat,
-): Promise<Measurement> {
+): Promise<SystemMeasurement> {
   const { scenario, catalogue, hooks, realTime } = program;
   const request = { parts, known: measurement?.profile };
   clearActivity(program, heartbeat);
@@ -216,7 +216,7 @@ class JobRuns {
   readonly #program: Program;
   readonly #heartbeat: Heartbeat | undefined;
   readonly #memory: RunMemory;
-  #measurement: Measurement | undefined;
+  #measurement: SystemMeasurement | undefined;
 
   constructor(job: Job, program: Program, heartbeat: Heartbeat | undefined) {
     this.#job = job;
@@ -292,7 +292,7 @@ class JobRuns {
   }
 
   /** What a run needs to know. Most jobs bring that along, and the others measure it once for all of their runs. */
-  async #measurementFor(scenario: Scenario, seed: string): Promise<Measurement | undefined> {
+  async #measurementFor(scenario: Scenario, seed: string): Promise<SystemMeasurement | undefined> {
     const program = this.#program;
     if (scenario !== program.scenario) return undefined;
     const parts = partsFor(scenario, seed, program.catalogue, settingsOf(this.#job));
@@ -307,7 +307,7 @@ class JobRuns {
  * Runs jobs one after the other in the calling thread: protocols that are given as values cannot be sent to a worker.
  * A job that hangs has the outcome of an aborted run, and one that throws an error fails its batch.
  */
-export const callingThread: JobRunner = new Profiler({
+export const callingThread: JobRunner = new MeasuringRunner({
   async run(loaded, { jobs, onResult, signal }) {
     for (const [index, job] of jobs.entries()) {
       if (signal?.aborted) return 'aborted';

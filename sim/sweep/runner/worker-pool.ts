@@ -6,9 +6,9 @@ import { entryFolder, runsFromSource } from '../../platform/installation.ts';
 import { type AbortedJob, WorkerError, Workers } from '../../sandbox/threads/workers.ts';
 import type { Loaded } from '../load/load.ts';
 import { abortedOutcome } from './aborted.ts';
-import type { JobBatch, JobResult, JobRunner, Measurement, MeasuringJob, Shared } from './job-data.ts';
+import type { JobBatch, JobResult, JobRunner, MeasuringJob, Shared, SystemMeasurement } from './job-data.ts';
+import { type MeasuringEnd, MeasuringRunner } from './measuring-runner.ts';
 import { memoryMbOf } from './memory-limit.ts';
-import { type MeasuringEnd, Profiler } from './profiler.ts';
 
 /** Workers that run simulations. */
 export const startWorkers = (memoryMb = memoryMbOf.protocols): Workers =>
@@ -39,13 +39,13 @@ export class WorkerPool implements JobRunner {
   /** Each loading of a scenario has a catalogue of its own, and may have found other files than the one before. */
   #catalogue: Loaded['catalogue'] | undefined;
   #loadings = 0;
-  readonly #profiler = new Profiler({
+  readonly #runner = new MeasuringRunner({
     run: (loaded, batch) => this.#perform(loaded, batch),
     measure: (loaded, job, batch) => this.#measure(loaded, job, batch),
   });
 
   run(loaded: Loaded, batch: JobBatch): Promise<'finished' | 'aborted'> {
-    return this.#profiler.run(loaded, batch);
+    return this.#runner.run(loaded, batch);
   }
 
   async #perform(loaded: Loaded, batch: JobBatch): Promise<'finished' | 'aborted'> {
@@ -67,7 +67,7 @@ export class WorkerPool implements JobRunner {
     const count = Math.min(batch.workers, batch.jobs.length);
     let end: MeasuringEnd = { type: 'stopped' };
     const workers = await this.#workersFor(loaded);
-    const how = await workers.run<MeasuringJob, Measurement | undefined>({
+    const how = await workers.run<MeasuringJob, SystemMeasurement | undefined>({
       jobs: [job, ...Array.from({ length: count - 1 }, () => ({ ...job, parts: [] }))],
       workers: count,
       shared: this.#shared,

@@ -7,7 +7,7 @@ import { hasArgument, startIn, withPatientClients } from '../../scenario/slow-st
 import { Timeouts } from '../../world/machines/timeouts.ts';
 import type { Run } from '../build.ts';
 import { observeBehaviours } from '../observing/behaviours.ts';
-import type { Calibration } from '../settings/calibration.ts';
+import type { Calibration } from './calibration.ts';
 import type { Profile } from './profile.ts';
 
 /** What the calm run has shown. */

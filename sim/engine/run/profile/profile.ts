@@ -3,8 +3,8 @@
 import { type Catalogue, isBuiltIn } from '../../scenario/catalogue/catalogue.ts';
 import { type SystemKind, systemKindOf } from '../../scenario/kind.ts';
 import type { Scenario } from '../../scenario/scenario.ts';
-import type { Calibration } from '../settings/calibration.ts';
-import type { Census } from '../settings/census.ts';
+import type { Calibration } from './calibration.ts';
+import type { Census } from './census.ts';
 import type { Endings } from './endings.ts';
 
 /** Plain data, which follows from a scenario and its programs alone. A part that takes runs to measure is absent until a seed needs it. */

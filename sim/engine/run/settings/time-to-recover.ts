@@ -8,8 +8,8 @@ import { rounded } from '../../scenario/notation/units.ts';
 import { isOpen } from '../../scenario/open.ts';
 import { progressCheck, progressMsDefault, unknownTimeoutUs } from '../../scenario/progress-bound.ts';
 import type { CheckSpec, DrawnScenario, Scenario } from '../../scenario/scenario.ts';
+import { type Calibration, knownTimeouts, weightedTimeouts } from '../profile/calibration.ts';
 import type { Profile } from '../profile/profile.ts';
-import { type Calibration, knownTimeouts, weightedTimeouts } from './calibration.ts';
 import type { ChosenSetting } from './chosen.ts';
 import { stopAfter } from './slow.ts';
 

@@ -26,8 +26,8 @@ import type { Changes, Scenario, TemporarySetting } from '../../scenario/scenari
 import { medianUs } from '../../world/distribution.ts';
 import { allowsFault } from '../../world/faults/permissions.ts';
 import type { Distribution } from '../../world/spec.ts';
+import { type Calibration, hiddenTimeouts, knownTimeouts, weightedTimeouts } from '../profile/calibration.ts';
 import type { Profile } from '../profile/profile.ts';
-import { type Calibration, hiddenTimeouts, knownTimeouts, weightedTimeouts } from './calibration.ts';
 import { type ChosenSetting, createSetting, withSettings } from './chosen.ts';
 import { commonTimeoutsUs, mayBeSlow, rateOf, stopAfter, timeoutUsMax } from './slow.ts';
 

@@ -2,7 +2,7 @@
 
 import type { RandomStream } from '../../kernel/choices.ts';
 import type { ReadOrWrite } from '../../run/drivers/pacing.ts';
-import type { Calibration } from '../../run/settings/calibration.ts';
+import type { Calibration } from '../../run/profile/calibration.ts';
 import { replicasAmong } from '../../scenario/hosts.ts';
 import type { ClusterStudy } from '../../scenario/study.ts';
 import type { Machine } from '../../world/machines/machine.ts';

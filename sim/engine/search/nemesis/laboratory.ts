@@ -1,6 +1,6 @@
 /** Runs in which a script experiments with a system, and which no check judges. */
 
-import type { Calibration } from '../../run/settings/calibration.ts';
+import type { Calibration } from '../../run/profile/calibration.ts';
 import { plainSeed, type Seed } from '../../run/strategy.ts';
 import { merged } from '../../scenario/changes.ts';
 import { faultFreeScenario } from '../../scenario/fault-free.ts';

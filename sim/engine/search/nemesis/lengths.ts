@@ -1,6 +1,6 @@
 /** How long the faults last that are aimed at a step. Each search has its own choices, by what it knows of the timers of a system. */
 import type { RandomStream } from '../../kernel/choices.ts';
-import { type Calibration, knownTimeouts } from '../../run/settings/calibration.ts';
+import { type Calibration, knownTimeouts } from '../../run/profile/calibration.ts';
 import { progressCheck } from '../../scenario/progress-bound.ts';
 import type { Scenario } from '../../scenario/scenario.ts';
 import { Timeouts } from '../../world/machines/timeouts.ts';

@@ -3,6 +3,7 @@
 import type { Pump } from '../../kernel/loop.ts';
 import { guardHooksOf } from '../../run/judging/guard-reports.ts';
 import type { RunHooks } from '../../run/options.ts';
+import { withStudy } from '../../run/profile/calibration.ts';
 import { type CalmRun, calmScenario, watchCalmRun } from '../../run/profile/calm-run.ts';
 import { type Endings, learnersOf, lessonFor } from '../../run/profile/endings.ts';
 import {
@@ -13,15 +14,14 @@ import {
   withReplicas,
 } from '../../run/profile/profile.ts';
 import { runOnce, type SingleRunOptions } from '../../run/run.ts';
-import { withStudy } from '../../run/settings/calibration.ts';
 import { plainSeed, type Seed } from '../../run/strategy.ts';
 import type { Catalogue } from '../../scenario/catalogue/catalogue.ts';
 import { systemKindOf } from '../../scenario/kind.ts';
 import { withFixedLinux } from '../../scenario/linux.ts';
 import type { Scenario } from '../../scenario/scenario.ts';
 import { pinnedBaseOf } from '../readiness.ts';
-import { studySystem } from '../strategies/attacks/study.ts';
 import { censusOf } from '../strategies/single-faults/strategy.ts';
+import { studySystem } from './study.ts';
 
 /** What is to be measured. */
 export interface ProfileRequest {

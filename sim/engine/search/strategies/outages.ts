@@ -6,7 +6,7 @@
  */
 
 import type { Choices } from '../../kernel/choices.ts';
-import { type Calibration, knownTimeouts } from '../../run/settings/calibration.ts';
+import { type Calibration, knownTimeouts } from '../../run/profile/calibration.ts';
 import { createSetting } from '../../run/settings/chosen.ts';
 import { commonTimeoutsUs, mayBeSlow, rateOf, stopAfter, timeoutUsMax } from '../../run/settings/slow.ts';
 import type { Strategy } from '../../run/strategy.ts';

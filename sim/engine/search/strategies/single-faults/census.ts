@@ -6,7 +6,7 @@ import {
   type CensusActivity,
   type DistinctStep,
   isOfOperator,
-} from '../../../run/settings/census.ts';
+} from '../../../run/profile/census.ts';
 import type { Scenario } from '../../../scenario/scenario.ts';
 import type { Attacker } from '../../nemesis/attacker.ts';
 import type { Script } from '../../nemesis/script.ts';

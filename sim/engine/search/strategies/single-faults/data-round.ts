@@ -3,7 +3,7 @@
  * would hide a wrong value. Each of its reads and writes has a planted bug in `test/engine/search/single-faults` that is missed without it.
  */
 
-import type { CensusActivity } from '../../../run/settings/census.ts';
+import type { CensusActivity } from '../../../run/profile/census.ts';
 import { build } from '../../nemesis/faults.ts';
 import type { Script } from '../../nemesis/script.ts';
 import { watchSteps } from '../../nemesis/steps.ts';

@@ -1,6 +1,6 @@
 /** Adds the tasks of the operator to the activities of a round, so that faults meet their steps like any others. */
 
-import type { CensusActivity } from '../../../run/settings/census.ts';
+import type { CensusActivity } from '../../../run/profile/census.ts';
 import type { OperatorTasks } from '../../../scenario/operator.ts';
 import type { Machine } from '../../../world/machines/machine.ts';
 import type { Attacker } from '../../nemesis/attacker.ts';

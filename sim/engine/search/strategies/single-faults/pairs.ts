@@ -1,7 +1,7 @@
 /** Crosses the steps of a system with the single faults, and divides the pairs among seeds. */
 
 import { maxBy } from '../../../../check/collections.ts';
-import { type Census, type DistinctStep, isOfOperator } from '../../../run/settings/census.ts';
+import { type Census, type DistinctStep, isOfOperator } from '../../../run/profile/census.ts';
 import { serverCount } from '../../../scenario/hosts.ts';
 import { systemKindOf } from '../../../scenario/kind.ts';
 import type { Scenario } from '../../../scenario/scenario.ts';

@@ -1,6 +1,6 @@
 /** Plays one round: prepares a key, injects a fault at a step, and has clients find out what the fault has done. */
 
-import type { CensusActivity } from '../../../run/settings/census.ts';
+import type { CensusActivity } from '../../../run/profile/census.ts';
 import type { TurnPoint } from '../../../world/faults/context.ts';
 import type { Machine } from '../../../world/machines/machine.ts';
 import type { DirectedCall } from '../../nemesis/clients.ts';

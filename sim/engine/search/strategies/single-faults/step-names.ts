@@ -1,6 +1,6 @@
 /** Names what machines do, so that a step of one run can be recognised in another, whatever language its program is written in. */
 
-import type { CensusActivity, DistinctStep } from '../../../run/settings/census.ts';
+import type { CensusActivity, DistinctStep } from '../../../run/profile/census.ts';
 import { operatorId } from '../../../scenario/hosts.ts';
 import type { TurnPoint } from '../../../world/faults/context.ts';
 import type { Machine } from '../../../world/machines/machine.ts';

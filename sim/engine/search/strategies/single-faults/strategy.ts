@@ -4,8 +4,8 @@
  */
 
 import { hashText } from '../../../kernel/choices.ts';
-import type { Calibration } from '../../../run/settings/calibration.ts';
-import type { Census } from '../../../run/settings/census.ts';
+import type { Calibration } from '../../../run/profile/calibration.ts';
+import type { Census } from '../../../run/profile/census.ts';
 import { type ChosenSetting, createSetting, replacing, withSettings } from '../../../run/settings/chosen.ts';
 import { stopAfter } from '../../../run/settings/slow.ts';
 import type { RunAside, SearchSubject, Strategy } from '../../../run/strategy.ts';

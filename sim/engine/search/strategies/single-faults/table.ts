@@ -1,7 +1,7 @@
 /** The single faults. None of them knows anything about a product, a family of systems or a bug. */
 
 import { distinctBy } from '../../../../check/collections.ts';
-import type { DistinctStep } from '../../../run/settings/census.ts';
+import type { DistinctStep } from '../../../run/profile/census.ts';
 import type { TurnPoint } from '../../../world/faults/context.ts';
 import type { Machine } from '../../../world/machines/machine.ts';
 import type { Fault, FaultKind } from '../../../world/spec.ts';

@@ -1,6 +1,6 @@
 /** The strategies in which a director decides when clients act, and the branches in which one takes over at a near miss. */
 
-import { weightedTimeouts } from '../../../run/settings/calibration.ts';
+import { weightedTimeouts } from '../../../run/profile/calibration.ts';
 import { createSetting } from '../../../run/settings/chosen.ts';
 import { stopAfter } from '../../../run/settings/slow.ts';
 import type { RunContext, Strategy } from '../../../run/strategy.ts';

@@ -4,21 +4,21 @@
  * depends on nothing but the scenario and its programs. They only use faults that the scenario allows, and no check judges them.
  */
 
-import { distinctBy } from '../../../../check/collections.ts';
-import type { Calibration } from '../../../run/settings/calibration.ts';
-import type { RunAside } from '../../../run/strategy.ts';
-import { rounded } from '../../../scenario/notation/units.ts';
-import { isOpen } from '../../../scenario/open.ts';
-import type { Scenario } from '../../../scenario/scenario.ts';
-import type { ClusterStudy } from '../../../scenario/study.ts';
-import type { Machine } from '../../../world/machines/machine.ts';
-import { Timeouts } from '../../../world/machines/timeouts.ts';
-import type { Attacker } from '../../nemesis/attacker.ts';
-import { build } from '../../nemesis/faults.ts';
-import { laboratoryFor, seedFor, silenceUsMax } from '../../nemesis/laboratory.ts';
-import { isInForce } from '../../nemesis/open-faults.ts';
-import type { Script } from '../../nemesis/script.ts';
-import { watchSteps } from '../../nemesis/steps.ts';
+import { distinctBy } from '../../../check/collections.ts';
+import type { Calibration } from '../../run/profile/calibration.ts';
+import type { RunAside } from '../../run/strategy.ts';
+import { rounded } from '../../scenario/notation/units.ts';
+import { isOpen } from '../../scenario/open.ts';
+import type { Scenario } from '../../scenario/scenario.ts';
+import type { ClusterStudy } from '../../scenario/study.ts';
+import type { Machine } from '../../world/machines/machine.ts';
+import { Timeouts } from '../../world/machines/timeouts.ts';
+import type { Attacker } from '../nemesis/attacker.ts';
+import { build } from '../nemesis/faults.ts';
+import { laboratoryFor, seedFor, silenceUsMax } from '../nemesis/laboratory.ts';
+import { isInForce } from '../nemesis/open-faults.ts';
+import type { Script } from '../nemesis/script.ts';
+import { watchSteps } from '../nemesis/steps.ts';
 
 /** The longest silence of a server, and the most events that it may take. */
 const silenceMax = { us: silenceUsMax, events: 3000 };

@@ -3,7 +3,7 @@ import { missingParts, type ProfilePart } from '../../engine/run/profile/profile
 import type { Scenario } from '../../engine/scenario/scenario.ts';
 import { partsFor } from '../../engine/search/profile/needs.ts';
 import type { Loaded } from '../load/load.ts';
-import type { Job, JobBatch, JobResult, JobRunner, Measurement, MeasuringJob } from './job-data.ts';
+import type { Job, JobBatch, JobResult, JobRunner, MeasuringJob, SystemMeasurement } from './job-data.ts';
 import { settingsOf } from './job-data.ts';
 import { withKnownResults } from './known-results.ts';
 
@@ -14,7 +14,7 @@ export interface Workplace extends JobRunner {
 }
 
 export type MeasuringEnd =
-  | { readonly type: 'measured'; readonly measurement: Measurement }
+  | { readonly type: 'measured'; readonly measurement: SystemMeasurement }
   /** A run has hung, for example. `resultOf` gives the result of a seed that has met that. */
   | { readonly type: 'aborted'; resultOf(seed: string): JobResult }
   /** By the signal of the batch. */
@@ -24,12 +24,12 @@ export type MeasuringEnd =
 const sharesProfile = (job: Job): boolean =>
   job.mutant === undefined && job.type !== 'live' && job.type !== 'replies';
 
-export class Profiler implements JobRunner {
+export class MeasuringRunner implements JobRunner {
   readonly #workplace: Workplace;
   /** Each loading of a scenario has a catalogue of its own, and may have found other programs than the one before. */
   readonly #known = new WeakMap<
     Scenario,
-    Pick<Loaded, 'catalogue'> & { readonly measurement: Measurement }
+    Pick<Loaded, 'catalogue'> & { readonly measurement: SystemMeasurement }
   >();
 
   constructor(workplace: Workplace) {

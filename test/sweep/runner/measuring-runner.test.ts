@@ -7,18 +7,18 @@ import { simulate } from '../../../sim/engine/search/simulate.ts';
 import { makePump } from '../../../sim/sandbox/guards/pump.ts';
 import type { Loaded } from '../../../sim/sweep/load/load.ts';
 import type { Job } from '../../../sim/sweep/runner/job-data.ts';
+import { type MeasuringEnd, MeasuringRunner } from '../../../sim/sweep/runner/measuring-runner.ts';
 import { performMeasuring } from '../../../sim/sweep/runner/perform.ts';
-import { type MeasuringEnd, Profiler } from '../../../sim/sweep/runner/profiler.ts';
 import { loadInput } from '../../load.ts';
 
 const raft = async (): Promise<Loaded> => (await loadInput({ protocol: 'raft' }, {})).loaded;
 
-/** A profiler whose jobs are only listed. */
+/** A runner whose jobs are only listed. */
 function listing(end?: MeasuringEnd) {
   const measured: string[][] = [];
   const performed: Job[] = [];
   const reported: string[] = [];
-  const profiler = new Profiler({
+  const runner = new MeasuringRunner({
     async run(_, { jobs }) {
       performed.push(...jobs);
       return 'finished';
@@ -29,7 +29,7 @@ function listing(end?: MeasuringEnd) {
     },
   });
   const run = (loaded: Loaded, ...seeds: string[]) =>
-    profiler.run(loaded, {
+    runner.run(loaded, {
       jobs: seeds.map((seed) => ({ type: 'run', seed })),
       workers: 2,
       onResult: (_, { outcome }) => void reported.push(outcome.seed),
