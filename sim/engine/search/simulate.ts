@@ -56,11 +56,12 @@ export async function simulate(
     const [played, chosen] = asPlayed(scenario, seed, catalogue, readyUs);
     if (options.isTrial) return tryStart(played, chosen.base, catalogue, pump, options);
     const strategy = played.faults.some(isUntimed) ? aimingUntimedFaults(chosen.strategy) : chosen.strategy;
+    const observing = observe && { observer: observers[observe] };
     const hooks = {
       ...options,
       profile,
       watch: options.watch ?? watchWorld,
-      observer: observe && observers[observe],
+      ...observing,
     };
     return (await runOnce(played, { ...chosen, strategy }, catalogue, pump, hooks)).outcome;
   };

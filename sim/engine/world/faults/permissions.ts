@@ -7,6 +7,7 @@
 import type { Machine } from '../machines/machine.ts';
 import type { Fault, FaultKind, FaultOf, NemesisKind, NemesisSpec, Storage, Targets } from '../spec.ts';
 import type { World } from '../world.ts';
+import { tolerableServers } from './context.ts';
 import { injectorOf } from './injectors.ts';
 import { storageChoices } from './kill.ts';
 import type { LeaderGuess } from './leader.ts';
@@ -54,6 +55,12 @@ export class Permissions {
 
   /** Faults that split the whole system have no targets, and those of the kind `client` are meant for clients whatever the targets are. */
   #hasTargetsOf(fault: Fault): boolean {
+    // The one variant of Byzantine faults names their targets.
+    if (
+      fault.kind === 'byzantine' &&
+      this.#spec.faults.some(({ kind, variants }) => kind === fault.kind && variants)
+    )
+      return fault.targets === tolerableServers;
     if (fault.kind === 'partition' && fault.shape === 'one-way')
       return this.#hasTargets(fault.from) || this.#hasTargets(fault.to);
     if (!('targets' in fault) || fault.kind === 'client' || this.#hasTargets(fault.targets)) return true;
