@@ -6,22 +6,51 @@ import type { FaultKind, FaultOf } from '../world/spec.ts';
 
 type Effect = Omit<Hindrance, 'machine'>;
 
+/** What a fault does to the holders of locks, beyond what their crashes, stalls and traffic show. */
+interface UnmeasuredEffect extends Pick<Effect, 'kind' | 'error'> {
+  /** Whether it also hinders the machines that use those which it hits. */
+  readonly reachesUsers: boolean;
+}
+
+type EffectRule<Kind extends FaultKind> =
+  'measured' | ((fault: FaultOf<Kind>, tookEffect: () => boolean) => UnmeasuredEffect | undefined);
+
+/** The compiler asks for a row for every kind, because a hindrance that nobody records makes the check `lease` blame a correct lock. */
+const effectRules: { readonly [Kind in FaultKind]: EffectRule<Kind> } = {
+  clock: (fault) => ({ kind: 'clock', error: errorOf(fault), reachesUsers: true }),
+  disk: (_, tookEffect) => (tookEffect() ? { kind: 'disk', reachesUsers: true } : undefined),
+  dns: (_, tookEffect) => (tookEffect() ? { kind: 'dns', reachesUsers: false } : undefined),
+  bandwidth: 'measured',
+  byzantine: 'measured',
+  chore: 'measured',
+  client: 'measured',
+  hold: 'measured',
+  kill: 'measured',
+  members: 'measured',
+  packet: 'measured',
+  partition: 'measured',
+  pause: 'measured',
+  restart: 'measured',
+  slow: 'measured',
+};
+
 /**
- * The hindrances from a fault of a clock, a disk or DNS, which the traffic does not show.
+ * The hindrances from a fault that the traffic does not show.
  * @param usersOf the machines that have sent something to a machine
  */
 export function unmeasuredEffectsOf(
   { line: { fault, atUs: fromUs }, hosts, endedUs: toUs = Infinity, tookEffect }: StartedFault,
   usersOf: (host: string) => readonly string[],
 ): Hindrance[] {
-  const spread = (ofHost: readonly Effect[], ofUsers = ofHost) =>
-    hosts.flatMap((host) => [
-      ...ofHost.map((effect) => ({ machine: host, ...effect })),
-      ...usersOf(host).flatMap((machine) => ofUsers.map((effect) => ({ machine, peer: host, ...effect }))),
-    ]);
-  if (fault.kind === 'disk' && tookEffect()) return spread([{ kind: 'disk', fromUs, toUs }]);
-  if (fault.kind === 'dns' && tookEffect()) return spread([{ kind: 'dns', fromUs, toUs }], []);
-  return fault.kind === 'clock' ? spread([{ kind: 'clock', fromUs, toUs, error: errorOf(fault) }]) : [];
+  const rule = effectRules[fault.kind] as EffectRule<FaultKind>;
+  const found = rule === 'measured' ? undefined : rule(fault, tookEffect);
+  if (found === undefined) return [];
+  const { reachesUsers, kind, error } = found;
+  const effect: Effect = { kind, fromUs, toUs, ...(error && { error }) };
+  return hosts.flatMap((host) => [
+    { machine: host, ...effect },
+    ...(reachesUsers ? usersOf(host) : []).map((machine) => ({ machine, peer: host, ...effect })),
+  ]);
 }
 
 function errorOf(fault: FaultOf<'clock'>): ClockDeviation {

@@ -26,7 +26,7 @@ import { checkOptionNames } from '../option-names.ts';
 import type { Seeds } from '../seeds.ts';
 import { loadForTest } from '../test-inputs.ts';
 
-const faultNames = ['partition', 'packet', 'pause', 'kill', 'clock', 'disk'] as const;
+export const faultNames = ['partition', 'packet', 'pause', 'kill', 'clock', 'disk'] as const;
 
 /**
  * - `partition` cuts the network between machines.

@@ -26,7 +26,7 @@ const targets: Targets[] = [
 function nemesisOf(kind: NemesisKind, target: Targets): Nemesis {
   const world = worldOf({ servers: serversOf(4, () => {}) });
   const time = { dist: 'constant', valueUs: 1000 } as const;
-  const spec = { faults: [kind], targets: [target], every: time, lasts: time };
+  const spec = { faults: [kind], targets: [target], every: time, lasts: time, down: 'none' as const };
   return new Nemesis(world, new Faults(world), spec, 1_000_000);
 }
 

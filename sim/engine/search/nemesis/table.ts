@@ -54,8 +54,8 @@ const restartUs = 1_000;
 const groupOf = ({ world, group }: Machine): Machine[] =>
   (world as World).serverMachines.filter((other) => other.group === group);
 
-/** A fault of a kind as the nemesis would draw it. */
-const drawn = (kind: FaultKind, victimsOf = (victim: Machine) => [victim]) =>
+/** A fault of a kind as the nemesis would draw it. The other searches aim these kinds in ways of their own. */
+const drawnForTests = (kind: FaultKind, victimsOf = (victim: Machine) => [victim]) =>
   ({
     needs: [kind],
     only: ['tests'],
@@ -123,20 +123,20 @@ export const aimedFaults: readonly AimedFault[] = [
     only: ['tests'],
     build: ({ victim }) => build.isolate(victim),
   },
-  { name: 'pause', at: [...messages, 'write', 'operation'], weight: 1, ...drawn('pause') },
-  { name: 'crash', at: everywhere, weight: 2, ...drawn('kill') },
+  { name: 'pause', at: [...messages, 'write', 'operation'], weight: 1, ...drawnForTests('pause') },
+  { name: 'crash', at: everywhere, weight: 2, ...drawnForTests('kill') },
   // A quick restart goes unnoticed, and so shows what was lost in it.
-  { name: 'restart', at: everywhere, weight: 3, forUs: restartUs, ...drawn('kill') },
+  { name: 'restart', at: everywhere, weight: 3, forUs: restartUs, ...drawnForTests('kill') },
   {
     name: 'restart of a group',
     at: everywhere,
     weight: 2,
     forUs: restartUs,
     hits: 'group',
-    ...drawn('kill', groupOf),
+    ...drawnForTests('kill', groupOf),
   },
-  { name: 'wrong clock', at: [...messages, 'operation'], weight: 1, ...drawn('clock') },
-  { name: 'faulty disk', at: ['write'], weight: 1, ...drawn('disk') },
+  { name: 'wrong clock', at: [...messages, 'operation'], weight: 1, ...drawnForTests('clock') },
+  { name: 'faulty disk', at: ['write'], weight: 1, ...drawnForTests('disk') },
 ];
 
 export const aimedFaultsFor = (user: TableUser): AimedFault[] =>

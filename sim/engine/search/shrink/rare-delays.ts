@@ -2,12 +2,14 @@
  * Pins down a delay that a failure has drawn from the tail of a distribution. Such a draw is known by its number, so removing any earlier
  * operation hands it to another sync or message, and the failure is gone. As a fault, it stays where it is.
  */
+
 import type { Violation } from '../../../check/index.ts';
 import type { RunRecord } from '../../run/outcome.ts';
 import type { Scenario } from '../../scenario/index.ts';
 import type { DiskOperation } from '../../world/disk/disk-faults.ts';
 import type { SlowDiskOperation } from '../../world/disk/disks.ts';
 import { isRareDelay, medianUs } from '../../world/distribution.ts';
+import { faultTraits } from '../../world/fault-traits.ts';
 import type { Mishap } from '../../world/network/network.ts';
 import { type Distribution, diskFactorMax, type TimedFault } from '../../world/spec.ts';
 import { arrivalsIn, faultForPacket } from './single-packets.ts';
@@ -85,7 +87,7 @@ export function pinnedDelays(
 /** Whether something other than the network's one distribution of latencies can make a packet late. */
 const hasOtherDelays = ({ network, faults }: Scenario): boolean =>
   network.links.length + (network.between?.length ?? 0) > 0 ||
-  faults.some(({ fault }) => ['packet', 'hold', 'bandwidth'].includes(fault.kind));
+  faults.some(({ fault }) => faultTraits[fault.kind].slowsLinks);
 
 /** All other packets take the usual time, so that no earlier one is so late that the fault hits it instead. */
 function withLatePacket(

@@ -20,6 +20,16 @@ test.each(['steps', 'few'])('the strategy %s tries a new row', async (strategy) 
   expect(lines.filter(({ forUs }) => forUs === 1234).map(({ fault }) => fault.kind)).toContain('pause');
 });
 
+test('a new row leaves the seeds of steps alone if the scenario rules it out', async () => {
+  const { scenario, catalogue } = (
+    await loadInput({ protocol: 'raft', nemesis: { faults: ['kill', 'partition'] } }, {})
+  ).loaded;
+  const fingerprintOf = async () => (await runGuarded(scenario, '1+steps', catalogue)).fingerprint;
+  const before = await fingerprintOf();
+  addFault(({ victim }) => build.pause(victim));
+  expect(await fingerprintOf()).toBe(before);
+});
+
 test('the phase of single faults tries a new row, unless the scenario rules it out', async () => {
   addFault(({ victim }) => build.pause(victim));
   const triedWith = async (faults: string[]) => {

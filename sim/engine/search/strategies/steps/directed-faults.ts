@@ -55,7 +55,8 @@ const anyBlow: readonly Blow[] = [
 export function directedFaults(run: NemesisRun, timeouts: Timeouts, random: RandomStream) {
   const { world, nemesis, faults } = run;
   const { permissions } = nemesis;
-  const usualBlows = [...random.pick(blowMixes), ...aimedFaultsFor('steps')];
+  const shared = aimedFaultsFor('steps').filter(({ needs }) => permissions.allows(...needs));
+  const usualBlows = [...random.pick(blowMixes), ...shared];
   /** How often a server that is cut off is restarted, too. */
   const restartQuarters = random.pick([0, 0, 1, 2]);
   /** How often a server that is cut off from the others cannot be reached by clients either. */
