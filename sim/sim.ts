@@ -59,7 +59,7 @@ export type {
  *
  * A failure is saved in `__skerry__` beside the test, and then shrunk. From then on it runs first, and while it fails it is the only run.
  *
- * Inside a property of fast-check, each call runs one seed. If that asks for faults and none takes effect, its values are discarded.
+ * Inside a property of fast-check, each call runs one seed, and the first does so twice. If that asks for faults and none takes effect, its values are discarded.
  *
  * @example
  * import assert from 'node:assert';

@@ -193,8 +193,8 @@ export class TestReport {
       }),
       listener: {
         warned: warnAbout,
-        shrinking: (_, seed) => {
-          this.#kind.onFailure?.(seed);
+        shrinking: (subject, seed, outcome) => {
+          if (!looksTolerated(subject, outcome, this.#acceptedFindings)) this.#kind.onFailure?.(seed);
           return { show() {}, stop() {} };
         },
         notRepeated: (_, error) => this.#mishaps.push(`it could not be repeated: ${error.message}`),

@@ -195,3 +195,58 @@ describe('an accepted finding does not hide', () => {
     expect(await failing(body)).toEqual(fails(/my own/));
   });
 });
+
+describe('a body that an accepted finding always ends before its assertion', () => {
+  const body = async (sim: Sim) => {
+    await sim.machines('db', 1, () => {
+      setTimeout(() => {
+        throw new Error('boom');
+      }, 500);
+      return {};
+    });
+    await sim.sleep('1s');
+  };
+  const options = { faults: [], seeds: 1 } as const;
+
+  test.each([
+    ['by itself', () => simulate(options, body)],
+    [
+      'in a property',
+      () =>
+        fc.assert(
+          fc.asyncProperty(fc.nat(), () => simulate(options, body)),
+          { numRuns: 2 },
+        ),
+    ],
+  ])('does not pass %s', async (_, run) => {
+    accept('uncaught Error in ways-in.slow.test.ts: boom', 'a.test.ts');
+    const [hasPassed, text] = await asTest(run);
+    expect([hasPassed, text]).toEqual(fails(/ended at an accepted finding .*before the end of the test/));
+    expect(text.match(/ended at an accepted/g)).toHaveLength(1);
+  });
+});
+
+test('a pass with an accepted finding saves no failure, which could push real ones out', async () => {
+  const [run, program] = Object.entries(ways).find(([name]) => name === 'assertHolds')![1];
+  accept('linearizable', program());
+  expect(await run({ flaw: 'loses-writes' })).toEqual(passes(/accepted/));
+  expect(existsSync('__skerry__')).toBe(false);
+});
+
+test('a file of accepted findings does not change how a property is shrunk', async () => {
+  const runsOfProperty = async () => {
+    rmSync('__skerry__', { recursive: true, force: true });
+    let runs = 0;
+    const body = (count: number) => async (sim: Sim) => {
+      runs += 1;
+      await sim.sleep(1);
+      expect(count).toBeLessThan(50);
+    };
+    const property = fc.asyncProperty(fc.nat(1000), (count) => simulate({ faults: [] }, body(count)));
+    await asTest(() => fc.assert(property, { seed: 1 }));
+    return runs;
+  };
+  const usual = await runsOfProperty();
+  writeFileSync('skerry-accepted.yaml', 'accepted:\n');
+  expect(await runsOfProperty()).toBe(usual);
+});

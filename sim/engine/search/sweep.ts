@@ -165,7 +165,7 @@ function withLikelyCause(
   const findings = distinctBy(endedEarly.map(({ violations }) => causeOf(violations[0]!).name));
   return [
     { type: 'ended-at-finding', findings, ended: endedEarly.length, seeds: outcomes.length },
-    ...reasons,
+    ...reasons.filter(({ type }) => type !== 'ended-at-finding'),
   ];
 }
 

@@ -53,7 +53,11 @@ export interface Shrinking {
 export interface ExamineListener extends PreviewListener {
   /** A failed run is repeated with everything recorded. No deadline stops that, and it may take much longer than the run itself. */
   recording?(loaded: Loaded, seed: string): { stop(): void };
-  shrinking?(loaded: Loaded, seed: string): { show(progress: ShrinkProgress): void; stop(): void };
+  shrinking?(
+    loaded: Loaded,
+    seed: string,
+    outcome: Outcome,
+  ): { show(progress: ShrinkProgress): void; stop(): void };
   notShrunk?(loaded: Loaded, seed: string, reason: NotShrunkReason): void;
   notRepeated?(seed: string, error: Error): void;
   notSaved?(seed: string, error: unknown): void;
@@ -236,7 +240,7 @@ async function shrunkFailure(
     isUnexpected(loaded.scenario, recorded) &&
     untoleratedIn(loaded, recorded, acceptedFindings)[0] === violations[0];
   const endPreview = isNew ? preview.whileShrinking(recorded) : undefined;
-  const line = listener?.shrinking?.(loaded, seed);
+  const line = listener?.shrinking?.(loaded, seed, recorded);
   const result = await shrinkFailure(loaded, seed, {
     focus: violations[0],
     budget,

@@ -77,6 +77,7 @@ export class BodySearch implements Search<StepPlan> {
       outcome,
       hasFailed: outcome.verdict === 'failed' && !hasOnlyWarnings(scenario, outcome),
       isCutShort: body?.isCutShort === true,
+      isPreempted: outcome.verdict === 'failed' && body?.isFinished !== true,
       isStuck: outcome.violations[0]?.check === testCheck && body?.isFinished === false,
       lacksFaults: scenario.nemesis !== undefined && !faults?.plan.faults.length,
       usage: body?.usage,

@@ -97,13 +97,21 @@ export const inconclusiveError = (
 export const outsideState =
   'look for state that outlives a run, such as a variable or a queue in a module, and load that module with m.load';
 
+const repeatedCall =
+  'the first call of a property runs its body twice, and fc.gen gives new values each time: use sim.draw instead';
+
 /** For a result that is neither a pass nor a failure. */
 export function unprovenError(
   location: TestLocation,
   { sweep, nondeterministic: [differing] }: Result,
+  isInProperty = false,
 ): SimulationError {
   if (differing !== undefined)
-    return inconclusiveError(location, [...differenceLines(differing), outsideState]);
+    return inconclusiveError(location, [
+      ...differenceLines(differing),
+      outsideState,
+      ...(isInProperty ? [repeatedCall] : []),
+    ]);
   const lines = sweep.reasons.flatMap(linesOf);
   // Only a property gives up on runs that pass together.
   return inconclusiveError(
@@ -119,6 +127,11 @@ function linesOf(reason: SweepReason): string[] {
     return [
       'the test asks for faults, but none had an effect in any run',
       'faults only hit what sim.machines or a scenario has started, and the messages in between; to ask for none, pass faults: []',
+    ];
+  if (reason.type === 'ended-at-finding')
+    return [
+      `${reasonText(reason)}, before the end of the test`,
+      'fix that bug, or leave out the calls or faults that lead to it',
     ];
   const hasCrashed = reason.type === 'cut-short' && reason.crashed > 0;
   return [

@@ -3,6 +3,7 @@ import { distinctBy } from '../../check/collections.ts';
 import type { Outcome, Scenario, SweepReason } from '../../engine/index.ts';
 import type { Searchable } from '../../engine/search/method.ts';
 import { unexercised } from '../../engine/search/unproven.ts';
+import { firstCauseOf } from '../../sweep/findings/identity.ts';
 import type { CountedRuns } from '../cases.ts';
 import { crashesIn, type TestRun } from './search.ts';
 
@@ -22,6 +23,17 @@ export function evidenceIn(searched: Searchable, runs: Runs): CountedRuns {
   if (whole.length === 0 || crashes.length > cutShortShareMax * seeds || hasNoOtherKill) {
     const crashed = { crashed: crashes.length, ...(crashes[0] && { message: crashes[0].message }) };
     return { outcomes, doubts: [{ type: 'cut-short', seeds, ...crashed }], mayGrow };
+  }
+  // An accepted finding fails no test, but the runs that it ends have not checked what the body asserts.
+  const preempted = whole.filter(({ isPreempted }) => isPreempted);
+  const finished = whole.filter(({ isPreempted }) => !isPreempted);
+  if (preempted.length > 0 && finished.every(({ lacksFaults }) => lacksFaults)) {
+    const findings = distinctBy(preempted.map(({ outcome }) => firstCauseOf(outcome).name));
+    return {
+      outcomes,
+      doubts: [{ type: 'ended-at-finding', findings, ended: preempted.length, seeds }],
+      mayGrow,
+    };
   }
   if (nemesis === undefined) return { outcomes, doubts: [], mayGrow };
   const kinds = distinctBy(nemesis.faults.map(({ kind }) => kind));

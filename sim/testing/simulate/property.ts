@@ -51,8 +51,8 @@ export class Property<Plan> {
   add(runs: readonly TestRun<Plan>[], havePassed: boolean): 'passed' | 'discarded' | 'hopeless' {
     const isSettled = this.#isSettled;
     if (!isSettled) this.runs.push(...runs);
-    const counts = ({ lacksFaults, isCutShort, outcome }: TestRun<Plan>) =>
-      !lacksFaults && !isCutShort && outcome.verdict !== 'inconclusive';
+    const counts = ({ lacksFaults, isCutShort, isPreempted, outcome }: TestRun<Plan>) =>
+      !lacksFaults && !isCutShort && !isPreempted && outcome.verdict !== 'inconclusive';
     this.#discardedInRow = (isSettled || havePassed) && runs.some(counts) ? 0 : this.#discardedInRow + 1;
     return this.#discardedInRow === 0
       ? 'passed'

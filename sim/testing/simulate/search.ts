@@ -21,6 +21,8 @@ export interface TestRun<Plan> {
   readonly hasFailed: boolean;
   /** Whether it has ended before the body has, without failing: at a crash, or at `fc.pre`. */
   readonly isCutShort: boolean;
+  /** Whether a failure has ended it before the body had, so that the body's last assertions were never reached. */
+  readonly isPreempted: boolean;
   /** Whether it has failed because the body never ended. */
   readonly isStuck: boolean;
   /** Whether the test asks for random faults, and none has had an effect. */

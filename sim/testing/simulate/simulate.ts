@@ -24,7 +24,7 @@ export async function simulateAt(location: TestCall, given: readonly unknown[]):
       "simulate takes a body, with or without options before it, as in test('a name', () => simulate(async (sim) => { … }))",
     );
   const property = callingProperty(location);
-  await mustBeAwaited('simulate', async () => {
+  const run = async () => {
     const parts = await prepare(
       location,
       currentTest(location),
@@ -32,7 +32,9 @@ export async function simulateAt(location: TestCall, given: readonly unknown[]):
       body as (sim: Sim) => unknown,
     );
     await new SimulatedTest(parts, property).run();
-  });
+  };
+  // The property must know of this call before it first waits for a file.
+  await mustBeAwaited('simulate', () => (property === undefined ? run() : property.during(run)));
 }
 
 /** @throws ScenarioError if the options are invalid */

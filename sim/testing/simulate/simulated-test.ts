@@ -53,7 +53,7 @@ export class SimulatedTest<Plan> implements Cases<TestCase<Plan>, TestRun<Plan>>
   /** @throws SimulationError, or in a property the error that has fast-check discard its values */
   run(): Promise<void> {
     const property = this.#property;
-    if (property !== undefined) return property.during(() => this.#runAsCall(property));
+    if (property !== undefined) return this.#runAsCall(property);
     return seedInFocus() === undefined ? this.#runAll() : this.#runInFocus();
   }
 
@@ -133,7 +133,9 @@ export class SimulatedTest<Plan> implements Cases<TestCase<Plan>, TestRun<Plan>>
     const { location } = this.#parts;
     const run = runs.find(({ outcome }) => isHopeless(outcome));
     if (run !== undefined) return this.#errorAsFound(run);
-    return result.nondeterministic.length > 0 ? unprovenError(location, result) : undefined;
+    return result.nondeterministic.length > 0
+      ? unprovenError(location, result, this.#property !== undefined)
+      : undefined;
   }
 
   #warnOf(pass: Result | undefined, gaps: readonly string[]): void {

@@ -129,6 +129,7 @@ export class WorkloadSearch implements Search<Scenario> {
       outcome,
       hasFailed,
       isCutShort: false,
+      isPreempted: false,
       isStuck: false,
       lacksFaults: scenario.nemesis !== undefined && !hadFaults(outcome),
       usage: body?.usage,

@@ -43,8 +43,11 @@ export class Lab {
       file: join(this.folder, 'a.test.ts'),
       isLate: () => this.isLate(),
     };
-    const parts = await prepare(location, current, options, body);
-    await new SimulatedTest({ ...parts, warn: (text) => this.warnings.push(text) }, property).run();
+    const run = async () => {
+      const parts = await prepare(location, current, options, body);
+      await new SimulatedTest({ ...parts, warn: (text) => this.warnings.push(text) }, property).run();
+    };
+    await (property === undefined ? run() : property.during(run));
   }
 
   /** @throws Error if the test passes */
