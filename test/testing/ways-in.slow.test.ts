@@ -2,6 +2,7 @@
 import { existsSync, mkdtempSync, realpathSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, relative, resolve } from 'node:path';
+import { setImmediate } from 'node:timers/promises';
 import * as fc from 'fast-check';
 import { beforeEach, describe, expect, test, vi } from 'vitest';
 import { assertHolds } from '../../sim/assert-holds.ts';
@@ -60,6 +61,8 @@ type Said = readonly [hasPassed: boolean, text: string];
 async function asTest(run: () => Promise<void>): Promise<Said> {
   const warn = vi.spyOn(console, 'warn').mockImplementation(() => {});
   const error = await run().catch((thrown) => thrown);
+  // A property that began on the same line at once would be taken for the shrinking of this one.
+  await setImmediate();
   return error ? [false, String(error.cause ?? error)] : [true, warn.mock.calls.join('\n')];
 }
 
