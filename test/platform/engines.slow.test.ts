@@ -73,6 +73,9 @@ test.skipIf(!hasPackages)(
     const warn = vi.spyOn(console, 'warn').mockImplementation(() => {});
     onTestFinished(() => warn.mockRestore());
     await assertHolds(inPackages('embedded/visits.yaml'), { seeds: 1, jobs: 1 });
-    expect(warn.mock.calls).toEqual([[expect.stringContaining('embedded engine')]]);
+    expect(warn.mock.calls).toEqual([
+      [expect.stringContaining('embedded engine')],
+      [expect.stringContaining('graceful-shutdown had nothing to judge')],
+    ]);
   },
 );
