@@ -6,10 +6,11 @@ import type { Outcome } from '../../sim/engine/run/outcome.ts';
 import type { Scenario } from '../../sim/engine/scenario/scenario.ts';
 import { isWholePlan } from '../../sim/engine/scenario/scenario.ts';
 import { isComparedSerially } from '../../sim/engine/scenario/self-model.ts';
-import type { SearchMethod, SeedRun } from '../../sim/engine/search/method.ts';
+import type { NeedOptions, SearchMethod, SeedRun } from '../../sim/engine/search/method.ts';
 import { undisturbedHistoryOf } from './odd-answers.ts';
 import { isUnfinished } from './progress.ts';
-import { runExperiments, withOddAnswers, withOneAtATime } from './run.ts';
+import { previewSeed } from './results.ts';
+import { runExperiments, takeSurvey, withOddAnswers, withOneAtATime } from './run.ts';
 import { AgendaPlan, hasAgenda, isExperiment, isJudgedSerially, isPartOfAgenda } from './sweep.ts';
 import { unprovenByExperiments } from './unproven.ts';
 import { hasRecoverySeed, isRecoverySeed, recoverySeed } from './without-model.ts';
@@ -21,13 +22,24 @@ import { hasRecoverySeed, isRecoverySeed, recoverySeed } from './without-model.t
 export function raceMethodOf(scenario: Scenario): SearchMethod | undefined {
   const lacksModel = hasRecoverySeed(scenario);
   if (!isComparedSerially(scenario.workload) && !isJudgedSerially(scenario) && !lacksModel) return undefined;
+  const isShare = (seed: string) => isPartOfAgenda(scenario, seed) || isRecoverySeed(scenario, seed);
   return {
     async run(seedRun) {
       const outcome = await (runExperiments(scenario, seedRun.seed, seedRun) ??
         runRandomly(scenario, seedRun));
       return scenario.regression === undefined ? outcome : withOneAtATime(outcome, scenario, seedRun);
     },
-    isShare: (seed) => isPartOfAgenda(scenario, seed) || isRecoverySeed(scenario, seed),
+    isShare,
+    ...((hasAgenda(scenario) || lacksModel) && {
+      surveying: {
+        take: (surveyor) => takeSurvey(scenario, surveyor),
+        // A recorded run is mostly that of a failure, and should not wait for a survey that only a pass would use.
+        isNeededBy: (seed, options) =>
+          isShare(seed)
+            ? seed !== previewSeed
+            : investigatesOddAnswers(scenario, options) && options.record !== 'full',
+      },
+    }),
     isMinimal: isExperiment(scenario),
     scriptFor: ({ methodResults, violations: [first] }) =>
       first && methodResults?.scripts?.[causeOf(first).name],
@@ -38,14 +50,19 @@ export function raceMethodOf(scenario: Scenario): SearchMethod | undefined {
   };
 }
 
+const investigatesOddAnswers = (
+  scenario: Scenario,
+  { driver, isTrial, isAlone, untilUs }: NeedOptions,
+): boolean =>
+  hasAgenda(scenario) && !isWholePlan(scenario) && !driver && !isTrial && !isAlone && untilUs === undefined;
+
 /**
  * Performs an ordinary random run. If it passes and is part of a systematic search for races, also investigates its "odd answers":
  * responses that only occurred while requests overlapped.
  */
 async function runRandomly(scenario: Scenario, seedRun: SeedRun): Promise<Outcome> {
   const { options, runWorld } = seedRun;
-  const isWhole = !options.driver && !options.isTrial && !options.isAlone && options.untilUs === undefined;
-  if (!hasAgenda(scenario) || isWholePlan(scenario) || !isWhole) return runWorld();
+  if (!investigatesOddAnswers(scenario, options)) return runWorld();
   let watched!: Run;
   const outcome = await runWorld((run) => {
     watched = run;

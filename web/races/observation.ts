@@ -23,8 +23,8 @@ export interface Call extends OperationTraits {
    * no effect.
    */
   readonly isSoftRefusal?: boolean;
-  /** Whether a table, key or file is left out of comparisons. */
-  ignores?(place: string): boolean;
+  /** The entries of the system's `ignore`, which leave tables, keys and files out of comparisons. */
+  readonly ignore?: readonly string[];
   /** The machine that has answered it. */
   readonly servedBy?: string | undefined;
   /** The fault that has hit it. */
@@ -93,9 +93,18 @@ export function sortedRoutes(routes: readonly Route[]): Route[] {
   return [...byText.keys()].sort().map((text) => byText.get(text)!);
 }
 
+/** Whether `ignore` covers a whole table, key or file, with an entry such as `db/audit` or `cache/metrics:*`. */
+export const isIgnored = (place: string, ignore: readonly string[]): boolean =>
+  ignore.some(
+    (entry) =>
+      entry.includes('/') && (entry.endsWith('*') ? place.startsWith(entry.slice(0, -1)) : place === entry),
+  );
+
 /** The accesses of a call, apart from those that only write to places which are left out of comparisons. */
-export const comparedAccessesOf = ({ readWriteSet, ignores }: Call): ReadWriteSet =>
-  readWriteSet.filter(({ writes }) => writes.length === 0 || !writes.every((place) => ignores?.(place)));
+export const comparedAccessesOf = ({ readWriteSet, ignore = [] }: Call): ReadWriteSet =>
+  readWriteSet.filter(
+    ({ writes }) => writes.length === 0 || !writes.every((place) => isIgnored(place, ignore)),
+  );
 
 /**
  * Summarises a call as its status and what it changed, without values. Names of keys and files may be random, so only the kind of store is

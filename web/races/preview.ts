@@ -14,7 +14,8 @@ import { subjectOf } from './kinds/kind.ts';
 import { Lab } from './lab/lab.ts';
 import { Moves, withValues } from './moves.ts';
 import { isUnguarded, type Meeting, meetingsOf, ranks } from './survey/pairs.ts';
-import { dataOf, Profiler, type Situation } from './survey/profiles.ts';
+import { Profiler } from './survey/profiler.ts';
+import { dataOf, type Situation } from './survey/profiles.ts';
 import { hasStake, prospectOf, readsThenWrites } from './survey/prospects.ts';
 import { SampledLogs } from './survey/sampled-logs.ts';
 import { ambientIn, othersIn, surveyedSystem } from './survey/surroundings.ts';
@@ -151,7 +152,7 @@ export class Preview {
   async *#errors(): AsyncGenerator<AgendaItem> {
     const profiler = this.#profiler;
     const items = () =>
-      proposeErrors({ profiler }).flatMap(({ item }) =>
+      proposeErrors({ profiled: profiler }).flatMap(({ item }) =>
         this.#moves.requestOf({ f: item.name }).isSelected ? item : [],
       );
     for (const request of items().length > 0 ? profiler.system.support.requests : [])
@@ -173,8 +174,9 @@ export class Preview {
 
   /** The combinations most likely to show a race, either of one request with itself or of two requests with each other. */
   #meetingsOf(names: readonly string[]): Meeting[] {
+    const { cachedReads, programs, system } = this.#profiler;
     const profiles = new Map(names.map((name) => [name, this.#profiler.profiles.get(name)!]));
-    return meetingsOf({ ...this.#profiler, profiles }, this.#moves).filter(
+    return meetingsOf({ profiles, cachedReads, programs, system }, this.#moves).filter(
       ({ round, rank }) => rank < ranks.startUp && new Set(round.map(({ f }) => f)).size === names.length,
     );
   }

@@ -9,13 +9,14 @@ import { hashText } from '../../sim/engine/kernel/choices.ts';
 import type { Pump } from '../../sim/engine/kernel/loop.ts';
 import { guardHooksOf } from '../../sim/engine/run/judging/guard-reports.ts';
 import type { Outcome } from '../../sim/engine/run/outcome.ts';
+import type { Survey } from '../../sim/engine/run/profile/profile.ts';
 import { runOnce } from '../../sim/engine/run/run.ts';
 import { plainSeed, type Seed } from '../../sim/engine/run/strategy.ts';
 import type { Catalogue } from '../../sim/engine/scenario/catalogue/catalogue.ts';
 import { workloadOf } from '../../sim/engine/scenario/notation/workload-model.ts';
 import { isWholePlan } from '../../sim/engine/scenario/scenario.ts';
 import type { SeedRun } from '../../sim/engine/search/method.ts';
-import { type Agenda, agendaOf } from './agenda.ts';
+import { agendaOf } from './agenda.ts';
 import { type Experiment, sequenceOf } from './experiment.ts';
 import { failureScenarioOf } from './failure-scenario.ts';
 import { ControlRuns } from './judge/control-runs.ts';
@@ -23,7 +24,6 @@ import type { OtherRequests } from './judge/difference.ts';
 import { exemptionsOf, kindOf } from './kinds/index.ts';
 import type { AgendaItem, SearchContext } from './kinds/kind.ts';
 import { findsEndStates, openingOf } from './kinds/recovery.ts';
-import { allowedFor, allowedLike } from './kinds/schedules.ts';
 import type { LaunchWorld } from './lab/bench.ts';
 import { WorldEnded } from './lab/bench.ts';
 import { launcherOf } from './lab/directed-world.ts';
@@ -34,6 +34,7 @@ import { callsOf, hasSucceeded } from './observation.ts';
 import { chooseAmong, oddAnswerItem, oddAnswersIn } from './odd-answers.ts';
 import type { WebControls, WebHooks } from './options.ts';
 import { countsOf, notComparedIn, onlyKinds, totalOf, totalTally, undecided } from './outcomes.ts';
+import { allowedIn, allowedLike } from './permitted-faults.ts';
 import { needsPremise, sendInTurn } from './premise.ts';
 import { Preview } from './preview.ts';
 import { unsentWrites } from './progress.ts';
@@ -44,15 +45,35 @@ import type { WebScenario } from './scenario.ts';
 import type { ConfirmedBug, ReplayChanges } from './search.ts';
 import { AgendaSearch, isFailure, withFindings } from './search.ts';
 import { Routine } from './survey/routine.ts';
+import { ambientIn, othersIn } from './survey/surroundings.ts';
+import { profiledBy, type SystemSurvey, surveyOf } from './survey/system-survey.ts';
 import { hasAgenda, isExperiment, isJudgedSerially, isPartOfAgenda } from './sweep.ts';
 import { steadyScenario, type TestedSystem } from './system.ts';
-import { isRecoverySeed, withSelfModel } from './without-model.ts';
+import { isRecoverySeed, recoverySeed, withSelfModel } from './without-model.ts';
 
 type Options = WebControls & WebHooks;
-type Runner = Pick<SeedRun, 'catalogue' | 'pump'> & { readonly options: Options };
+type Surveyor = Pick<SeedRun, 'catalogue' | 'pump'> & { readonly options: Options };
+type Runner = Surveyor & Pick<SeedRun, 'survey'>;
 
 /** The sweep has run out of time, or has been interrupted. */
 class AskedToStop extends Error {}
+
+/** Sends each request by itself, to learn what it does. */
+export async function takeSurvey(scenario: WebScenario, surveyor: Surveyor): Promise<Survey> {
+  const run = new RaceRun(scenario, plainSeed(hasAgenda(scenario) ? '1' : recoverySeed), surveyor);
+  try {
+    return { type: 'whole', facts: await run.survey() };
+  } catch (error) {
+    return { type: 'unfinished', outcome: run.outcomeAfter(error) };
+  }
+}
+
+/** @throws WorldEnded the survey is unfinished */
+async function surveyFor(runner: Runner): Promise<SystemSurvey> {
+  const survey = await runner.survey();
+  if (survey.type === 'unfinished') throw new WorldEnded(survey.outcome);
+  return survey.facts as SystemSurvey;
+}
 
 /** Runs the race finder's experiments for a seed. Returns undefined if the seed is an ordinary run instead. */
 export function runExperiments(
@@ -73,17 +94,13 @@ export function runExperiments(
   }
   const startMs = pump.nowMs();
   const run = new RaceRun(scenario, seed, runner);
-  const running = () => {
+  const running = async () => {
     if (!isPart)
       return seed.strategy.name === 'timing' ? run.otherSchedules() : run.replay(scenario, options);
-    return seed.text === previewSeed && !options.targeted ? run.preview() : run.part();
+    return seed.text === previewSeed && !options.targeted ? run.preview() : run.part(await surveyFor(runner));
   };
   return running()
-    .catch((error) => {
-      if (error instanceof WorldEnded) return error.outcome;
-      if (error instanceof AskedToStop) return run.cutShort();
-      throw error;
-    })
+    .catch((error) => run.outcomeAfter(error))
     .then((outcome) => ({ ...outcome, seed: seed.text, wallMs: pump.nowMs() - startMs }));
 }
 
@@ -100,9 +117,10 @@ export async function withOddAnswers(
   if (oddAnswersIn(history).length === 0) return outcome;
   const run = new RaceRun(scenario, plainSeed('1'), runner);
   try {
-    return await run.pursue(outcome, history);
+    return await run.pursue(outcome, history, await surveyFor(runner));
   } catch (error) {
-    if (error instanceof AskedToStop) return { ...run.withPursuitSoFar(outcome), isCutShort: true };
+    if (error instanceof AskedToStop || (error instanceof WorldEnded && error.outcome.isCutShort))
+      return { ...run.withPursuitSoFar(outcome), isCutShort: true };
     if (error instanceof WorldEnded)
       return run.hasFailed ? run.withPursuitSoFar(outcome) : { ...error.outcome, seed: outcome.seed };
     throw error;
@@ -113,7 +131,7 @@ export async function withOddAnswers(
 export async function withOneAtATime(
   outcome: Outcome,
   scenario: WebScenario,
-  runner: Runner,
+  runner: Surveyor,
 ): Promise<Outcome> {
   const { options } = runner;
   const isPlain = !options.driver && !options.isTrial && !options.isAlone && options.untilUs === undefined;
@@ -189,7 +207,7 @@ class RaceRun {
   /** The items of this part and of the later ones. Undefined until the survey is over. */
   #due: readonly AgendaItem[] | undefined;
 
-  constructor(scenario: WebScenario, seed: Seed, { catalogue, pump, options }: Runner) {
+  constructor(scenario: WebScenario, seed: Seed, { catalogue, pump, options }: Surveyor) {
     this.#lacksModel = isRecoverySeed(scenario, seed.text);
     this.#scenario = this.#lacksModel ? withSelfModel(scenario) : scenario;
     this.#seed = seed.base;
@@ -299,7 +317,10 @@ class RaceRun {
     return withFindings(unconfirmed.length > 0 ? withResults(passed, { progress }) : passed, this.#findings);
   }
 
-  cutShort(): Outcome {
+  /** The outcome of a seed that an error has ended. Errors of skerry itself are thrown again. */
+  outcomeAfter(error: unknown): Outcome {
+    if (error instanceof WorldEnded) return error.outcome;
+    if (!(error instanceof AskedToStop)) throw error;
     return {
       ...this.#soFar(this.#worlds, this.#findings, this.#search?.suspected ?? []),
       isCutShort: true,
@@ -333,32 +354,36 @@ class RaceRun {
     );
   }
 
-  async #agenda(): Promise<Agenda> {
-    const agendas = this.#options.methodCache as WeakMap<WebScenario, Agenda> | undefined;
-    const agenda = agendas?.get(this.#scenario) ?? (await agendaOf(this.#system));
-    agendas?.set(this.#scenario, agenda);
-    return agenda;
+  survey(): Promise<SystemSurvey> {
+    return surveyOf(this.#system);
+  }
+
+  /** The system as the survey has come to know it, and as experiments get it: without its faults, and ignoring what changes by itself. */
+  #surveyed(survey: SystemSurvey) {
+    const profiled = profiledBy(survey, this.#system);
+    const ambient = ambientIn(profiled);
+    const steady = withIgnore(steadyScenario(this.#scenario), [
+      ...this.#system.ignore,
+      ...ambient,
+      ...survey.sampled,
+    ]);
+    return { profiled, ambient, steady, system: this.#systemOf(steady, profiled.ambient) };
   }
 
   /**
    * Races the requests behind the unusual responses in a random run, and adds any bugs found to its outcome.
    * @param passed the outcome of the random run that produced `history`
    */
-  async pursue(passed: Outcome, history: History): Promise<Outcome> {
-    const { ambient, changedWhenIdle, sampled, retentionsUs, others, shapes, settleUsOf } =
-      await this.#agenda();
-    const steady = withIgnore(steadyScenario(this.#scenario), [
-      ...this.#system.ignore,
-      ...ambient,
-      ...sampled,
-    ]);
-    const system = this.#systemOf(steady, changedWhenIdle);
-    const lab = new Lab(system, this.#seed, retentionsUs);
-    const search = this.#searchIn({ system, lab, allowed: allowedLike([]), others });
-    const answers = oddAnswersIn(history, shapes);
+  async pursue(passed: Outcome, history: History, survey: SystemSurvey): Promise<Outcome> {
+    const { profiled, steady, system } = this.#surveyed(survey);
+    const lab = new Lab(system, this.#seed, survey.programs.retentionsUs);
+    const search = this.#searchIn({ system, lab, allowed: allowedLike([]), others: othersIn(profiled) });
+    const answers = oddAnswersIn(history, survey.shapes);
     if (answers.length === 0) return passed;
     const { pursued, skipped } = chooseAmong(answers);
-    await search.workThrough(pursued.map((answer) => oddAnswerItem(answer, settleUsOf)));
+    await search.workThrough(
+      pursued.map((answer) => oddAnswerItem(answer, (round) => profiled.settleUsOf(round))),
+    );
     const { findings, undecidedSuspects, omissions } = search;
     const outcome = withResults(passed, {
       notCompared: distinctBy([...omissions, ...skipped]),
@@ -370,35 +395,34 @@ class RaceRun {
   }
 
   /** Seed n works through the n-th part of the agenda. After the last part, seeds begin again. */
-  async part(): Promise<Outcome> {
-    const scenario = this.#scenario;
-    const agenda = await this.#agenda();
-    const { parts, ambient, sampled, writes, idleFields, unreached } = agenda;
+  async part(survey: SystemSurvey): Promise<Outcome> {
+    this.#pump.heartbeat.hasPartialResult = true;
+    const { profiled, ambient, steady, system } = this.#surveyed(survey);
+    const agenda = agendaOf(survey, profiled);
+    const { parts, writes, idleFields, unreached } = agenda;
     const index =
       (/^[1-9]\d{0,14}$/.test(this.#seed) ? Number(this.#seed) - 1 : hashText(this.#seed) >>> 0) %
       parts.length;
     this.#seed = String(index + 1);
     this.#due = parts.slice(index).flat();
-    this.#pump.heartbeat.hasPartialResult = true;
-    const steady = withIgnore(steadyScenario(scenario), [...this.#system.ignore, ...ambient, ...sampled]);
-    const system = this.#systemOf(steady, agenda.changedWhenIdle);
+    if (index === 0) this.#worlds.push(...survey.outcomes);
     const lockOuts: string[] = [];
     const onLockOut = (text: string) => lockOuts.push(text);
-    const lab = new Lab({ ...system, onLockOut }, this.#seed, agenda.retentionsUs);
+    const lab = new Lab({ ...system, onLockOut }, this.#seed, survey.programs.retentionsUs);
     lab.unusedIgnores = agenda.unusedIgnores;
     if (index === 0) lab.concerns.push(...agenda.concerns);
     const search = this.#searchIn({
       system,
       lab,
-      allowed: allowedFor(this.#system, lab),
-      others: agenda.others,
+      allowed: allowedIn(this.#system, survey.permitted),
+      others: othersIn(profiled),
     });
     const opening = index === 0 && this.#options.hasBudget ? openingOf(parts.flat()) : [];
     await search.workThrough([...opening, ...parts[index]!]);
     const total =
       index === 0
-        ? totalOf(this.#seed, [...agenda.outcomes, ...lab.outcomes])
-        : totalOf(this.#seed, lab.outcomes, agenda.outcomes);
+        ? totalOf(this.#seed, [...survey.outcomes, ...lab.outcomes])
+        : totalOf(this.#seed, lab.outcomes, survey.outcomes);
     const hidden = [...(index === 0 ? search.hiddenInSurvey(agenda) : []), ...search.hidden];
     const known = {
       limited: agenda.limited,
@@ -423,7 +447,7 @@ class RaceRun {
       !this.#system.support.requests.some((request) => request.name === f && !request.isSelected);
     const omissions = [
       ...ambient.map((place): Omission => ({ reason: 'ambient', path: [place] })),
-      ...sampled.map((place): Omission => ({ reason: 'sampled', path: [place] })),
+      ...survey.sampled.map((place): Omission => ({ reason: 'sampled', path: [place] })),
     ];
     return this.#concluded(
       // Without a model, it is up to the random runs to show that all requests work.

@@ -1,5 +1,7 @@
 /** The system under test, and how to start it. */
 
+import type { Run } from '../../sim/engine/run/build.ts';
+import { keptAssumptions } from '../../sim/engine/scenario/assumptions.ts';
 import { faultFreeScenario } from '../../sim/engine/scenario/fault-free.ts';
 import type { Experiment, Round } from './experiment.ts';
 import type { Bench, BenchedSystem, BenchOptions } from './lab/bench.ts';
@@ -22,6 +24,8 @@ export interface TestedSystem extends BenchedSystem {
   readonly openBench?: ((system: TestedSystem, seed: string, options: BenchOptions) => Bench) | undefined;
   /** Says what is being tried, for a line of progress. */
   announce(activity: string): void;
+  /** Is called when a world of a lab has started. */
+  onStarted?(run: Run): void;
   /** Is called after each experiment of a lab, and with an empty round after the start of each world. */
   onPlayed?(round: Round): void;
   /** Called with the observations of each experiment. */
@@ -47,7 +51,7 @@ export const isRetriedIn = ({ support }: TestedSystem, move: { readonly f: strin
  * constant, so that a schedule has the same effect in every run.
  */
 export function steadyScenario(scenario: WebScenario): WebScenario {
-  const { name, checks, invariants, recoveryUs, durationUs, workload } = scenario;
+  const { name, checks, invariants, recoveryUs, durationUs, workload, assumes, nemesis } = scenario;
   const { premise: _, ...steady }: WebScenario = faultFreeScenario(scenario);
   const { latency } = steady.network;
   return {
@@ -58,6 +62,7 @@ export function steadyScenario(scenario: WebScenario): WebScenario {
     durationUs,
     workload,
     ...(invariants && { invariants }),
+    ...(assumes && { assumes: keptAssumptions(assumes, nemesis) }),
     ...(latency.dist === 'lognormal' && {
       network: { ...steady.network, latency: { dist: 'constant', valueUs: latency.medianUs } },
     }),

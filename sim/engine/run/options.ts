@@ -34,8 +34,6 @@ export interface RunControls extends MethodControls, Omit<BuildOptions, 'driver'
 export interface RunHooks extends Pick<BuildOptions, 'driver' | 'setUp' | 'watchTrace'>, GuardHooks {
   readonly observer?: Observer;
 
-  /** Saves what a search method has worked out about a scenario for all of its seeds. Only runs of the same programs may share it. */
-  readonly methodCache?: WeakMap<WeakKey, unknown>;
   /** Performs the recorded run with which a search method confirms a finding, and may remember it for the report. */
   readonly remember?: (scenario: Scenario, seed: string, run: () => Promise<Outcome>) => Promise<Outcome>;
   /** Is called with the seed's run before its first event. It is not called for the runs that measure the system. */

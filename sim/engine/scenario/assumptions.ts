@@ -102,6 +102,14 @@ const within = (lasts: Distribution, usMax = Infinity): Distribution =>
 export const withinOutage = (us: number, { assumes }: { readonly assumes?: AssumedSpec }): number =>
   Math.min(us, assumes?.outageUsMax ?? us);
 
+/** The bounds on outages that the nemesis keeps to, as assumptions. They leave out what the scenario breaks on purpose. */
+export function keptAssumptions(assumed: AssumedSpec, nemesis: NemesisSpec | undefined): AssumedSpec {
+  if (nemesis === undefined) return assumed;
+  const { outageUsMax: _, majorityUp: __, ...others } = assumed;
+  const { outageUsMax, keepsMajority } = nemesis;
+  return { ...others, ...(outageUsMax && { outageUsMax }), ...(keepsMajority && { majorityUp: true }) };
+}
+
 /**
  * Lowers the limits of the nemesis's clock faults to leave room for the skew and drift that the clocks have throughout the run, since the
  * two kinds of errors add up.

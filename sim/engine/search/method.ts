@@ -5,6 +5,7 @@ import type { Pump } from '../kernel/loop.ts';
 import type { Run } from '../run/build.ts';
 import type { RunControls, RunHooks } from '../run/options.ts';
 import type { Outcome } from '../run/outcome.ts';
+import type { Survey } from '../run/profile/profile.ts';
 import type { Seed } from '../run/strategy.ts';
 import type { Catalogue } from '../scenario/catalogue/catalogue.ts';
 import type { ScenarioPlugin } from '../scenario/catalogue/plugin.ts';
@@ -39,9 +40,22 @@ export interface SearchMethod {
   isUnfinished?(outcomes: readonly Outcome[]): boolean;
   /** For a method without a `plan`: the seeds that a whole sweep runs before those that it was asked for. The first shard gets them. */
   readonly ownSeeds?: readonly string[];
+  /** For a method that must get to know a system before it can search it. */
+  readonly surveying?: Surveying;
   /** Absent if a sweep simply runs the seeds that it was asked for. */
   readonly plan?: SweepPlan;
 }
+
+/** How a method fills in the part `survey` of a profile. */
+export interface Surveying {
+  /** The result must be plain data, and must depend on nothing but the scenario and its programs. */
+  take(means: Pick<SeedRun, 'catalogue' | 'pump' | 'options'>): Promise<Survey>;
+  /** Whether the survey should be taken before this seed runs. */
+  isNeededBy(seed: string, options: NeedOptions): boolean;
+}
+
+/** The options of a run that decide what it needs to know about the system. */
+export type NeedOptions = RunControls & Pick<RunHooks, 'driver'>;
 
 /** A seed that a method is asked to run. */
 export interface SeedRun {
@@ -49,6 +63,8 @@ export interface SeedRun {
   readonly catalogue: Catalogue;
   readonly pump: Pump;
   readonly options: RunControls & Omit<RunHooks, 'observer'>;
+  /** The method's survey, from the profile. For a run that was given none, it is taken now. */
+  survey(): Promise<Survey>;
   /** Runs the seed as random runs would, in a single world. `watch` gets its parts before the first event. */
   runWorld(watch?: (run: Run) => void): Promise<Outcome>;
 }

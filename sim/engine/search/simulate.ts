@@ -12,7 +12,7 @@ import type { Scenario } from '../scenario/index.ts';
 import { isUntimed } from '../world/faults/script.ts';
 import { observeNearMisses } from './branches.ts';
 import { methodOf } from './method.ts';
-import { measureSystem } from './profile/measure.ts';
+import { measureSystem, type ProfileRequest } from './profile/measure.ts';
 import { partsFor } from './profile/needs.ts';
 import { parseSeed } from './seed.ts';
 import { observeAlternatives } from './strategies/fault-free.ts';
@@ -47,8 +47,11 @@ export async function simulate(
   { observe, profile: shared, ...options }: RunOptions = {},
 ): Promise<Outcome> {
   const seed = parseSeed(text);
-  const parts = partsFor(scenario, text, catalogue, options);
-  const profile = shared ?? (await measureSystem(scenario, { parts }, catalogue, pump, options));
+  const measure = (request: ProfileRequest) => measureSystem(scenario, request, catalogue, pump, options);
+  // A survey takes long, and whether a run uses it may only show at its end.
+  const parts = partsFor(scenario, text, catalogue, options).filter((part) => part !== 'survey');
+  const profile = shared ?? (await measure({ parts }));
+  const survey = async () => (await measure({ parts: ['survey'], known: profile })).survey!;
   invariant(missingParts(profile, parts).length === 0, 'a system is measured before its seeds run');
 
   const readyUs = isTimedFromReady(scenario, seed) ? profile.readiness?.readyUs : undefined;
@@ -65,6 +68,13 @@ export async function simulate(
     };
     return (await runOnce(played, { ...chosen, strategy }, catalogue, pump, hooks)).outcome;
   };
-  const outcome = await methodOf({ scenario, catalogue }).run({ seed, catalogue, pump, options, runWorld });
+  const outcome = await methodOf({ scenario, catalogue }).run({
+    seed,
+    catalogue,
+    pump,
+    options,
+    survey,
+    runWorld,
+  });
   return readyUs === undefined ? outcome : { readyUs, ...outcome };
 }

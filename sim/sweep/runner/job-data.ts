@@ -110,6 +110,7 @@ interface LiveStepJob extends JobBase, LiveJob {
 /** The settings of a job's runs. */
 export function settingsOf(job: Job): RunSettings {
   if (job.type === 'inspection') return { isTrial: true };
+  if (job.type === 'shrink' || job.type === 'replies' || job.type === 'orders') return { record: 'full' };
   return ('settings' in job && job.settings) || {};
 }
 

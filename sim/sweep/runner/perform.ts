@@ -281,8 +281,7 @@ class JobRuns {
   async simulate(scenario: Scenario, seed: string, options: () => RunOptions): Promise<Outcome> {
     const { catalogue, hooks, realTime } = this.#program;
     const { profile, filesRead } = (await this.#measurementFor(scenario, seed)) ?? {};
-    const { methodCache } = this.#memory;
-    const all = () => ({ profile, methodCache, remember: this.#remember, ...hooks, ...options() });
+    const all = () => ({ profile, remember: this.#remember, ...hooks, ...options() });
     const [outcome, log] = await collectingReads(() => {
       inheritReads(filesRead);
       return runGuarded(scenario, seed, catalogue, all, this.#heartbeat, realTime);
@@ -316,8 +315,9 @@ export const callingThread: JobRunner = new MeasuringRunner({
     }
     return 'finished';
   },
-  async measure(loaded, job, { signal }) {
-    if (signal?.aborted) return { type: 'stopped' };
+  async measure(loaded, job, ready) {
+    await this.run(loaded, ready);
+    if (ready.signal?.aborted) return { type: 'stopped' };
     return performMeasuring(job, loaded).then(
       (measurement) => ({ type: 'measured', measurement }),
       (error) => ({ type: 'aborted', resultOf: hungResult(error, loaded) }),

@@ -3,13 +3,7 @@
  * Runs are deterministic, so it never changes a result.
  */
 import type { Outcome, Scenario } from '../../engine/index.ts';
-import {
-  type FilesByRun,
-  type FilesRead,
-  inheritReads,
-  readsOfRun,
-  runKeyOf,
-} from '../../platform/files-read.ts';
+import { type FilesByRun, type FilesRead, runKeyOf } from '../../platform/files-read.ts';
 import type { JobResult } from './job-data.ts';
 
 /** The original and the shrunk run of a failure, and a few that the sweep has come across meanwhile. */
@@ -20,23 +14,7 @@ const keyOf = (scenario: Scenario, seed: string): string => JSON.stringify([seed
 /** Shrinking meets many failures after the one that it ends with. */
 const fileListsMax = 256;
 
-/** What a search method has worked out about each scenario. A run that uses this depends on the files that were read for it. */
-class MethodMemory extends WeakMap<Scenario, unknown> {
-  readonly #filesRead = new WeakMap<Scenario, FilesRead | undefined>();
-
-  override get(scenario: Scenario): unknown {
-    inheritReads(this.#filesRead.get(scenario));
-    return super.get(scenario);
-  }
-
-  override set(scenario: Scenario, value: unknown): this {
-    if (super.get(scenario) !== value) this.#filesRead.set(scenario, readsOfRun());
-    return super.set(scenario, value);
-  }
-}
-
 export class RunMemory {
-  readonly methodCache = new MethodMemory();
   readonly #failures = new Map<string, JobResult>();
   readonly #filesByRun = new Map<string, FilesRead>();
 

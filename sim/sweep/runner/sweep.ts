@@ -197,9 +197,7 @@ class Jobs implements Venue<string, JobResult> {
         if (!isOrdinary(result.outcome.seed)) batch[seeds.indexOf(result.outcome.seed)] = result;
       },
       isLast: ({ outcome }) => isLast(outcome),
-      isFollowedUp: ({ outcome }) =>
-        outcome.verdict === 'failed' ||
-        (outcomes.length === 0 && methodOf(loaded).plan?.revealsSize(outcome) === true),
+      isFollowedUp: ({ outcome }) => outcome.verdict === 'failed',
       onActivity: options.onActivity,
       signal: ending.signal,
       watchdogMs: options.watchdogMs,

@@ -3,10 +3,18 @@
 import { systemKindOf } from '../../engine/scenario/kind.ts';
 import { runsProcesses } from '../../engine/scenario/machines/spec.ts';
 import { entryFolder, runsFromSource } from '../../platform/installation.ts';
-import { type AbortedJob, WorkerError, Workers } from '../../sandbox/threads/workers.ts';
+import { type AbortedJob, type Batch, WorkerError, Workers } from '../../sandbox/threads/workers.ts';
 import type { Loaded } from '../load/load.ts';
 import { abortedOutcome } from './aborted.ts';
-import type { JobBatch, JobResult, JobRunner, MeasuringJob, Shared, SystemMeasurement } from './job-data.ts';
+import type {
+  Job,
+  JobBatch,
+  JobResult,
+  JobRunner,
+  MeasuringJob,
+  Shared,
+  SystemMeasurement,
+} from './job-data.ts';
 import { type MeasuringEnd, MeasuringRunner } from './measuring-runner.ts';
 import { memoryMbOf } from './memory-limit.ts';
 
@@ -41,7 +49,7 @@ export class WorkerPool implements JobRunner {
   #loadings = 0;
   readonly #runner = new MeasuringRunner({
     run: (loaded, batch) => this.#perform(loaded, batch),
-    measure: (loaded, job, batch) => this.#measure(loaded, job, batch),
+    measure: (...request) => this.#measure(...request),
   });
 
   run(loaded: Loaded, batch: JobBatch): Promise<'finished' | 'aborted'> {
@@ -50,39 +58,46 @@ export class WorkerPool implements JobRunner {
 
   async #perform(loaded: Loaded, batch: JobBatch): Promise<'finished' | 'aborted'> {
     const workers = await this.#workersFor(loaded);
-    return workers.run({
-      ...batch,
-      shared: this.#shared,
-      onResult(index, result: JobResult) {
-        loaded.filesRead?.addResult(result);
-        batch.onResult(index, result);
-      },
-      onAborted: (index, abort) => abortedResult(abort, loaded, batch)(batch.jobs[index]!.seed),
-    });
+    return workers.run({ ...forWorkers(batch, loaded), shared: this.#shared });
   }
 
-  /** One worker measures, while the others that the batch needs start up and load the programs. */
-  async #measure(loaded: Loaded, job: MeasuringJob, batch: JobBatch): Promise<MeasuringEnd> {
-    const { watchdogMs, onActivity, signal } = batch;
-    const count = Math.min(batch.workers, batch.jobs.length);
-    let end: MeasuringEnd = { type: 'stopped' };
+  /** One worker measures. The others run the jobs that are ready, or start up and load the programs for those that wait. */
+  async #measure(
+    loaded: Loaded,
+    job: MeasuringJob,
+    batch: JobBatch,
+    waitingCount: number,
+  ): Promise<MeasuringEnd> {
+    const ready = forWorkers(batch, loaded);
+    const place = ready.jobs.length;
+    const count = Math.min(batch.workers, place + waitingCount);
+    const startUps = Array.from({ length: Math.max(0, count - place - 1) }, () => ({ ...job, parts: [] }));
+    let end: MeasuringEnd | undefined;
+    let stopped: MeasuringEnd = { type: 'stopped' };
     const workers = await this.#workersFor(loaded);
-    const how = await workers.run<MeasuringJob, SystemMeasurement | undefined>({
-      jobs: [job, ...Array.from({ length: count - 1 }, () => ({ ...job, parts: [] }))],
-      workers: count,
+    const how = await workers.run<Job | MeasuringJob, JobResult | SystemMeasurement | undefined>({
+      ...ready,
+      jobs: [...ready.jobs, job, ...startUps],
       shared: this.#shared,
-      watchdogMs,
-      onActivity,
-      signal,
-      onResult(index, measurement) {
-        if (index === 0 && measurement !== undefined) end = { type: 'measured', measurement };
+      onResult(index, result) {
+        if (isResult(result)) ready.onResult(index, result);
+        else if (index === place && result !== undefined) end = { type: 'measured', measurement: result };
       },
       onAborted(index, abort) {
-        if (index === 0) end = { type: 'aborted', resultOf: abortedResult(abort, loaded, batch) };
-        return undefined;
+        if (index === place) end = { type: 'aborted', resultOf: abortedResult(abort, loaded, batch) };
+        return index < place ? ready.onAborted(index, abort) : undefined;
       },
+      onStopped:
+        ready.onStopped &&
+        ((result) => {
+          if (isResult(result)) ready.onStopped!(result);
+          else stopped = { type: 'stopped', measurement: result };
+        }),
+      isLast: (result) => isResult(result) && ready.isLast?.(result) === true,
+      // The worker that has measured is warm, and has yet to report which lines that has covered.
+      isFollowedUp: (result) => !isResult(result) || ready.isFollowedUp?.(result) === true,
     });
-    return how === 'aborted' ? { type: 'stopped' } : end;
+    return how === 'aborted' ? stopped : end!;
   }
 
   /** Workers that suit a scenario. It also updates `#shared`. */
@@ -140,6 +155,19 @@ export class WorkerPool implements JobRunner {
     return this.close();
   }
 }
+
+/** A batch as workers take it, apart from the data that they share. */
+const forWorkers = (batch: JobBatch, loaded: Loaded): Batch<Job, JobResult> => ({
+  ...batch,
+  onResult(index, result) {
+    loaded.filesRead?.addResult(result);
+    batch.onResult(index, result);
+  },
+  onAborted: (index, abort) => abortedResult(abort, loaded, batch)(batch.jobs[index]!.seed),
+});
+
+const isResult = (result: JobResult | SystemMeasurement | undefined): result is JobResult =>
+  result !== undefined && 'outcome' in result;
 
 /** The result that a job has after an abort, by its seed. @throws WorkerError if the batch asks for that */
 function abortedResult(abort: AbortedJob, loaded: Loaded, { throwsErrors }: JobBatch) {

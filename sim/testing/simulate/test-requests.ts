@@ -36,7 +36,7 @@ export class TestRequests {
 
   /** @param perform sends the request. If it gets the id of an operation, the accesses of the request must be logged under that */
   async send<T>(resource: string, perform: (operation?: string) => Promise<T>): Promise<T> {
-    const { world, faults, seed } = this.#run;
+    const { world, seed } = this.#run;
     this.#round ??= { count: 0 };
     const round = this.#round;
     const index = round.count++;
@@ -45,7 +45,7 @@ export class TestRequests {
     const schedule = scheduleOf(seed.base, round.count);
     if (schedule === 'free') return perform();
 
-    this.#interruptions ??= new Interruptions(world, faults);
+    this.#interruptions ??= new Interruptions(this.#run);
     const interruptions = this.#interruptions;
     const id = `fetch.${++this.#sent}`;
     const during = (interruption?: Interruption) => interruptions.during(id, interruption, () => perform(id));

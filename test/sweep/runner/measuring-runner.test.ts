@@ -23,7 +23,8 @@ function listing(end?: MeasuringEnd) {
       performed.push(...jobs);
       return 'finished';
     },
-    async measure(loaded, job) {
+    async measure(loaded, job, ready) {
+      performed.push(...ready.jobs);
       measured.push([...job.parts]);
       return end ?? { type: 'measured', measurement: await performMeasuring(job, loaded) };
     },
@@ -68,6 +69,12 @@ test('a measurement that hangs is reported with the first seed that needed it, a
   const { run, performed, reported } = listing({ type: 'aborted', resultOf });
   await run(await raft(), faultFreeSeed, '1', '2');
   expect([reported, performed]).toEqual([['1'], [faultFreeSeed, '2'].map((seed) => ({ type: 'run', seed }))]);
+});
+
+test('jobs that need no measurement do not wait for one that later jobs need', async () => {
+  const { run, performed } = listing({ type: 'stopped' });
+  expect(await run(await raft(), faultFreeSeed, '1')).toBe('aborted');
+  expect(performed.map(({ seed }) => seed)).toEqual([faultFreeSeed]);
 });
 
 test('a profile is plain data, and parts that a seed does not need leave its run alone', async () => {

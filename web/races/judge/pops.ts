@@ -8,7 +8,7 @@ import { changedBy, intersect, kindOfData } from '../../../sim/engine/world/prog
 import { type ClientMove, sequenceOf, unscheduled } from '../experiment.ts';
 import { unlessAbandoned } from '../lab/lab.ts';
 import { duplicateOf, Moves } from '../moves.ts';
-import { type Call, type Observed, statusOf } from '../observation.ts';
+import { type Call, isIgnored, type Observed, statusOf } from '../observation.ts';
 import type { ComparedRuns, Control } from './controls.ts';
 import type { AnswerDifference } from './difference.ts';
 import { scalarsIn } from './noise.ts';
@@ -49,7 +49,9 @@ export const removesOnlyOnce: Control = {
 function removalsIn({ changes }: Observed, call: Call): string[] {
   const sizeOf = (side: unknown) => scalarsIn(parsed(side, false)).length;
   return changes
-    .filter(({ place, before, after }) => sizeOf(after) < sizeOf(before) && !call.ignores?.(place))
+    .filter(
+      ({ place, before, after }) => sizeOf(after) < sizeOf(before) && !isIgnored(place, call.ignore ?? []),
+    )
     .map(({ place }) => kindOfData(place));
 }
 

@@ -7,7 +7,7 @@ import { isSql, kindOfData, schemaIn } from '../../../sim/engine/world/programs/
 import type { Change } from '../../../sim/engine/world/programs/store.ts';
 import type { Consistency } from '../../../sim/http/serial-support.ts';
 import type { Call, Observed } from '../observation.ts';
-import { callsOf } from '../observation.ts';
+import { callsOf, isIgnored } from '../observation.ts';
 import { isFields, leavesOf, mapLeaves } from './noise.ts';
 
 /** What a scenario says about the comparison. */
@@ -97,13 +97,6 @@ export function groupedChanges(seen: Observed, { ignore }: Declarations): Map<st
 export const groupOf = (change: Change): string => (isNamed(change) ? change.store : change.place);
 
 const isNamed = ({ store }: Change): boolean => store === 'redis' || store === 'file';
-
-/** Whether `ignore` covers a whole table, key or file, with an entry such as `db/audit` or `cache/metrics:*`. */
-export const isIgnored = (place: string, ignore: readonly string[]): boolean =>
-  ignore.some(
-    (entry) =>
-      entry.includes('/') && (entry.endsWith('*') ? place.startsWith(entry.slice(0, -1)) : place === entry),
-  );
 
 /** The place of a change with the schema of its table, such as `db/billing.record`. Accesses name tables without their schemas. */
 export const qualifiedPlaceOf = ({ place, schema }: Pick<Change, 'place' | 'schema'>): string =>

@@ -43,7 +43,7 @@ import { burstsTitleOf } from '../progress.ts';
 import { changedIn, generalPlace } from '../recovery/steps.ts';
 import type { Meeting } from '../survey/pairs.ts';
 import { accessCountOf, ranks } from '../survey/pairs.ts';
-import type { Profiler } from '../survey/profiles.ts';
+import type { ProfiledSystem } from '../survey/profiled-system.ts';
 import { affects, dataOf } from '../survey/profiles.ts';
 import type {
   AgendaItem,
@@ -163,12 +163,12 @@ function busyUsOf(seen: Observed, changes: readonly Change[]): number {
     .reduce((longestUs, { atUs }) => Math.max(longestUs, Math.ceil(atUs - answeredUs)), 0);
 }
 
-// Choosing the requests. A *survey* has sent each by itself. Its `profiler` knows the *situations* in which each succeeds, and the *walk* of
+// Choosing the requests. A *survey* has sent each by itself. Its `profiled` knows the *situations* in which each succeeds, and the *walk* of
 // requests that leads there. A `Meeting` is a round with its state. Proposals join the *agenda* of the search by rank and estimated work.
 
 /** Proposes a burst for each write and for each read that awaits anything, and cold bursts for a few of the writes. */
-function propose({ meetings, profiler, moves }: SurveyResult): Proposal[] {
-  const { profiles, system } = profiler;
+function propose({ meetings, profiled, moves }: SurveyResult): Proposal[] {
+  const { profiles, system } = profiled;
   if (system.scenario.workload.clients < 2) return [];
   const signatureOf = ({ round }: Meeting) => moves.signatureOf(round[0]!);
   // The operations of protocol clients have no label. Such a client performs one at a time, so it cannot send a burst.
@@ -186,9 +186,9 @@ function propose({ meetings, profiler, moves }: SurveyResult): Proposal[] {
     return [{ state: walk.slice(0, -1), round: walk.slice(-1), probes: [], situations: [read], rank: 0 }];
   });
   return [
-    ...[...writes, ...reads].map((meeting) => proposedBurst(meeting, profiler, writes.includes(meeting))),
-    ...writesThatMayInitialise(writes, profiler).map((meeting) => ({
-      item: coldBurstItem({ ...subjectOf(meeting, profiler), usualUs: usualUsOf(meeting) }),
+    ...[...writes, ...reads].map((meeting) => proposedBurst(meeting, profiled, writes.includes(meeting))),
+    ...writesThatMayInitialise(writes, profiled).map((meeting) => ({
+      item: coldBurstItem({ ...subjectOf(meeting, profiled), usualUs: usualUsOf(meeting) }),
       rank: ranks.burst,
       work: workOf.freshStart + 3 * coldSize * (accessCountOf(meeting) + workOf.request),
     })),
@@ -200,12 +200,12 @@ const usualUsOf = ({ situations }: Meeting): number => durationUsOf(situations[0
 /** @param isCompared whether the burst is always compared with serial orders, as for a write, or only if it meets a limiter */
 export function proposedBurst(
   meeting: Meeting,
-  profiler: Profiler,
+  profiled: ProfiledSystem,
   isCompared: boolean,
-  subject = subjectOf(meeting, profiler),
+  subject = subjectOf(meeting, profiled),
 ): Proposal {
-  const hasDatabase = entriesOf(profiler.system.scenario.machines, 'service').length > 0;
-  const size = burstSizes[hasDatabase && profiler.profiles.size > fewRequests ? 'small' : 'large'];
+  const hasDatabase = entriesOf(profiled.system.scenario.machines, 'service').length > 0;
+  const size = burstSizes[hasDatabase && profiled.profiles.size > fewRequests ? 'small' : 'large'];
   const item = burstItem({ ...subject, usualUs: usualUsOf(meeting) }, size, isCompared);
   const work = (isCompared ? 3 : 1) * size * (accessCountOf(meeting) + workOf.request);
   // A burst with background work is ranked like a pair, since a race between workers is cheaper to find and easier to read with one job.
@@ -216,7 +216,10 @@ export function proposedBurst(
  * Picks the writes that may trigger lazy initialisation in a program. Each costs a fresh start, so we only take the simplest write for each
  * link between two machines, and the writes that do less work when repeated.
  */
-function writesThatMayInitialise(writes: readonly Meeting[], { profiles, lab }: Profiler): Meeting[] {
+function writesThatMayInitialise(
+  writes: readonly Meeting[],
+  { profiles, programs }: ProfiledSystem,
+): Meeting[] {
   const uses = writes
     .filter(({ situations }) => !situations[0]!.call.isInstant)
     .sort((left, right) => left.state.length - right.state.length)
@@ -224,7 +227,7 @@ function writesThatMayInitialise(writes: readonly Meeting[], { profiles, lab }: 
       const { readWriteSet, operation } = meeting.situations[0]!.call;
       const links = readWriteSet.map(
         ({ host, remote, store }) =>
-          `${lab.entries.get(host)} ${remote ? lab.entries.get(remote.server) : store}`,
+          `${programs.entries.get(host)} ${remote ? programs.entries.get(remote.server) : store}`,
       );
       const cache = profiles.get(operation.f)?.seemsCached ? [operation.f] : [];
       return [...links, ...cache].map((use) => ({ use, meeting }));

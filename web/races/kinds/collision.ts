@@ -5,7 +5,7 @@ import { changedBy, type ReadWriteSet } from '../../../sim/engine/world/programs
 import type { Experiment, Round } from '../experiment.ts';
 import { isFaulty } from '../experiment.ts';
 import type { Order } from '../judge/serial-runs.ts';
-import type { Lab } from '../lab/lab.ts';
+import type { KnownPrograms } from '../lab/known-programs.ts';
 import { callsOf, type Observed, requestAccessesIn } from '../observation.ts';
 import type { Meeting } from '../survey/pairs.ts';
 import { accessCountOf, ranks, titleOfRound } from '../survey/pairs.ts';
@@ -73,8 +73,8 @@ export interface CollisionSubject extends ScheduledSubject, Pick<HoldOptions, 's
 export const collisionItem = (subject: CollisionSubject): AgendaItem =>
   itemSearchedBy(CollisionSearch, 'colliding', subject);
 
-function propose({ meetings, profiler, moves }: SurveyResult): Proposal[] {
-  const { lab, system } = profiler;
+function propose({ meetings, profiled, moves }: SurveyResult): Proposal[] {
+  const { programs, system } = profiled;
   const pairs = meetings.filter(({ round }) => round.length > 1);
   const chosen = distinctBy(pairs.map(({ round }) => titleOfRound(round))).slice(
     0,
@@ -82,8 +82,8 @@ function propose({ meetings, profiler, moves }: SurveyResult): Proposal[] {
   );
   const all = acrossReplicas(
     pairs.filter(({ round }) => chosen.includes(titleOfRound(round))),
-    new ReplicaPlan(profiler, moves),
-    lab,
+    new ReplicaPlan(profiled, moves),
+    programs,
   );
   const isLong = (meeting: Meeting) => accessCountOf(meeting) > shortAccessesMax;
   const shares = [
@@ -93,13 +93,13 @@ function propose({ meetings, profiler, moves }: SurveyResult): Proposal[] {
   const names = new Set<string>();
   return shares.map(([meeting, share]) => {
     const { round, probes, rank } = meeting;
-    const [subject, accesses] = [subjectOf(meeting, profiler), accessCountOf(meeting)];
+    const [subject, accesses] = [subjectOf(meeting, profiled), accessCountOf(meeting)];
     const item = collisionItem({ ...subject, share, isVariant: names.has(subject.name) });
     names.add(subject.name);
     // Undoing changes in the stores does not clear the replicas' in-memory caches, so experiments that read them need a fresh start.
     const needsMemory = readsReplicas(meeting);
     const schedules = 2 + accesses / (share === 'likely' ? 12 : 3);
-    const beginning = workOf[needsMemory || lab.alwaysStartsFresh(round) ? 'freshStart' : 'experiment'];
+    const beginning = workOf[needsMemory || programs.alwaysStartsFresh(round) ? 'freshStart' : 'experiment'];
     return {
       item: needsMemory ? assumingMemory(item) : item,
       work: (3 + schedules) * (accesses + probes.length + beginning),
@@ -109,12 +109,12 @@ function propose({ meetings, profiler, moves }: SurveyResult): Proposal[] {
 }
 
 /** Adds variants that send the colliding requests to specific replicas. Only the first meeting of each set of requests gets them. */
-function acrossReplicas(meetings: readonly Meeting[], plan: ReplicaPlan, lab: Lab): Meeting[] {
+function acrossReplicas(meetings: readonly Meeting[], plan: ReplicaPlan, programs: KnownPrograms): Meeting[] {
   const firsts = distinctBy(meetings, ({ round }) => titleOfRound(round));
   return meetings.flatMap((meeting) => {
     const added = firsts.includes(meeting) ? plan.collisionsFor(meeting) : [];
     // For two writes, keep the original next to its one variant, unless that would double the number of fresh starts.
-    const isReplaced = added.length > (lab.alwaysStartsFresh(meeting.round) ? 0 : 1);
+    const isReplaced = added.length > (programs.alwaysStartsFresh(meeting.round) ? 0 : 1);
     return isReplaced ? added : [meeting, ...added];
   });
 }

@@ -40,10 +40,10 @@ export const errorAfterWrite: ExperimentKind<Experiment, ObservedWithOutput> = {
   judge: async (experiment, seen, { system }) => judgementOf(experiment, violationIn(seen, system)),
 };
 
-export function proposeErrors({ profiler }: Pick<SurveyResult, 'profiler'>): Proposal[] {
-  return profiler.failedWrites.map(({ walk, routine }) => {
+export function proposeErrors({ profiled }: Pick<SurveyResult, 'profiled'>): Proposal[] {
+  return profiled.failedWrites.map(({ walk, routine }) => {
     // The service gets the time to undo what the request has left.
-    const subject = { ...profiler.experimentOfLast(walk), kind: errorAfterWrite.name, settleUs: repairUs };
+    const subject = { ...profiled.experimentOfLast(walk), kind: errorAfterWrite.name, settleUs: repairUs };
     return { item: itemOf(subject, routine), rank: ranks.error, work: workOf.freshStart };
   });
 }

@@ -54,17 +54,17 @@ const breaksStep = ({ interrupt }: ClientMove): boolean =>
   ['kill', 'disconnect', 'delay', 'error', 'timeout'].includes(interrupt?.by ?? '');
 
 function propose(survey: SurveyResult): Proposal[] {
-  const { meetings, profiler, allowed } = survey;
-  const { lab, system } = profiler;
+  const { meetings, profiled, allowed } = survey;
+  const { programs, system } = profiled;
   const [names, works] = [new Set<string>(), worksIn(survey)];
   return meetings
     .filter(({ round }) => round.length === 1)
     .flatMap((meeting) => {
       const { round, situations, rank } = meeting;
       const probes = [...meeting.probes, ...quorumReadsOf(meeting, survey)];
-      const [subject, isFollowed] = [subjectOf({ ...meeting, probes }, profiler), works.includes(meeting)];
+      const [subject, isFollowed] = [subjectOf({ ...meeting, probes }, profiled), works.includes(meeting)];
       const isRetried = isRetriedIn(system, round[0]!);
-      const usual = { ...situations[0]!, isRetried, usesMemory: lab.retentionUsOf(round) > 0 };
+      const usual = { ...situations[0]!, isRetried, usesMemory: programs.retentionUsOf(round) > 0 };
       const { length } = disturbances(round[0]!, usual, allowed).filter(
         (move) => !(isFollowed && breaksStep(move)),
       );

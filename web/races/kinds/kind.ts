@@ -14,12 +14,12 @@ import type { Moves } from '../moves.ts';
 import type { Notes } from '../notes.ts';
 import type { Observed } from '../observation.ts';
 import { behaviourOf } from '../observation.ts';
+import type { AllowedFaults } from '../permitted-faults.ts';
 import type { CoverageShare, ExemptionName, Omission } from '../results.ts';
 import type { Meeting } from '../survey/pairs.ts';
 import { titleOfRound } from '../survey/pairs.ts';
-import type { Profiler } from '../survey/profiles.ts';
+import type { ProfiledSystem } from '../survey/profiled-system.ts';
 import type { TestedSystem } from '../system.ts';
-import type { AllowedFaults } from './schedules.ts';
 
 export interface ExperimentKind<E extends Experiment = Experiment, Seen extends Observed = Observed>
   extends Staging<E, Seen> {
@@ -57,7 +57,7 @@ export interface ExperimentKind<E extends Experiment = Experiment, Seen extends 
 
 /** What is known about a system once its requests have been sent one at a time. */
 export interface SurveyResult {
-  readonly profiler: Profiler;
+  readonly profiled: ProfiledSystem;
   readonly moves: Moves;
   /** The requests that may get in each other's way, and each write by itself. */
   readonly meetings: readonly Meeting[];
@@ -220,13 +220,13 @@ export interface ItemSubject extends Omit<AgendaItem, 'search'> {
   readonly known: readonly KnownBehaviour[];
 }
 
-export function subjectOf(meeting: Meeting, profiler: Profiler): ItemSubject {
+export function subjectOf(meeting: Meeting, profiled: ProfiledSystem): ItemSubject {
   const { state, round, probes, situations } = meeting;
   const known = situations.map(({ walk, call }) => ({
-    experiment: profiler.experimentOfLast(walk),
+    experiment: profiled.experimentOfLast(walk),
     behaviour: behaviourOf(call),
   }));
-  return { name: titleOfRound(round), subject: profiler.experimentOf(state, round, probes), known };
+  return { name: titleOfRound(round), subject: profiled.experimentOf(state, round, probes), known };
 }
 
 /** The requests of an experiment, without their schedule. */

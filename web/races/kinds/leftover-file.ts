@@ -105,22 +105,22 @@ export const withLeftoverFiles = (
     const isSkipped = (move: ClientMove) =>
       skips?.(move) || harmful.some((fault) => same(fault, move.interrupt));
     for (const next of tried.isCutShort ? [] : followUpsOf(meeting, tried, survey))
-      tried.next.push(itemOf(subjectOf(next, survey.profiler), isSkipped));
+      tried.next.push(itemOf(subjectOf(next, survey.profiled), isSkipped));
     return tried;
   },
 });
 
-type Surveyed = Pick<SurveyResult, 'profiler' | 'moves'>;
+type Surveyed = Pick<SurveyResult, 'profiled' | 'moves'>;
 type Skips = (move: ClientMove) => boolean;
 
 /** Chooses the probes: all reads that may meet the files of a write together, and each such write by itself. */
-function followUpsOf(meeting: Meeting, { omissions }: TriedItem, { profiler, moves }: Surveyed): Meeting[] {
+function followUpsOf(meeting: Meeting, { omissions }: TriedItem, { profiled, moves }: Surveyed): Meeting[] {
   const { state, round, situations } = meeting;
-  const [walk, { hasUsers }] = [[...state, ...round], profiler.system.support];
+  const [walk, { hasUsers }] = [[...state, ...round], profiled.system.support];
   const wasExempt = omissions.some(({ reason }) => reason === 'empty-file' || reason === 'unread');
   const files = (wasExempt ? writtenFilesIn : temporaryFilesIn)(situations[0]!.call.readWriteSet);
   const followers = distinctBy(
-    situationsIn(profiler).filter(({ call }) => mayMeet(call.readWriteSet, files, generalFile)),
+    situationsIn(profiled).filter(({ call }) => mayMeet(call.readWriteSet, files, generalFile)),
     ({ call }) => call.operation.f,
   );
   const probes = moves.probes(state, round, hasUsers);
@@ -132,7 +132,7 @@ function followUpsOf(meeting: Meeting, { omissions }: TriedItem, { profiler, mov
   });
   // Replicas may have disks of their own, so all requests go to the same one.
   const pinned = (move: ClientMove) => {
-    const [replica, another] = profiler.lab.replicasFor(move.f);
+    const [replica, another] = profiled.programs.replicasFor(move.f);
     return another === undefined ? move : withValues(move, { replica });
   };
   const meetingOf = (before: Round, after: Round) => {

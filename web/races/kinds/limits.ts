@@ -15,6 +15,7 @@ import { behaviourOf, hasSucceeded, isTurnedAway } from '../observation.ts';
 import type { Meeting } from '../survey/pairs.ts';
 import { meetingsOf, ranks } from '../survey/pairs.ts';
 import { courseOf } from '../survey/profiles.ts';
+import { repetitionsOf } from '../survey/repetitions.ts';
 import { proposedBurst } from './burst.ts';
 import { collisionItem } from './collision.ts';
 import type { AgendaItem, Proposal, SurveyResult } from './kind.ts';
@@ -91,35 +92,36 @@ interface LimitSubject extends Omit<AgendaItem, 'search'> {
 }
 
 /** Proposes a limit search for each write that still succeeded after the few repetitions tried during profiling. */
-export function proposeLimits({ profiler, moves }: SurveyResult): Proposal[] {
-  if (profiler.system.scenario.workload.clients < 2) return [];
+export function proposeLimits({ profiled, moves }: SurveyResult): Proposal[] {
+  if (profiled.system.scenario.workload.clients < 2) return [];
   const writes = distinctBy(
-    [...profiler.profiles].filter(([f, { repeatable }]) => repeatable && moves.requestOf({ f }).isChosen),
+    [...profiled.profiles].filter(([f, { repeatable }]) => repeatable && moves.requestOf({ f }).isChosen),
     ([f]) => moves.signatureOf({ f }),
   );
   const [, leader] =
     writes.find(([, { situations, isLate }]) => situations[0]!.walk.length === 1 && !isLate) ?? [];
   return writes.map(([f, profile]) => {
-    const { situation, next } = profile.repeatable!;
+    const { situation, first, way } = profile.repeatable!;
     let { walk } = situation;
-    while (walk.filter((move) => move.f === f).length < writesMax) walk = next(walk);
+    while (walk.filter((move) => move.f === f).length < writesMax)
+      walk = repetitionsOf(walk, first, moves)[way]!;
     const itemsAfter = (reached: MoveSequence) => {
-      const meetings = meetingsOf(profiler, moves, { ...situation, walk: reached });
+      const meetings = meetingsOf(profiled, moves, { ...situation, walk: reached });
       // The repetitions must come at the same pace as in the search, without a rest for workers after each.
       const paced = (meeting: Meeting) => {
-        const { subject, ...rest } = subjectOf(meeting, profiler);
+        const { subject, ...rest } = subjectOf(meeting, profiled);
         return { ...rest, subject: { ...subject, state: meeting.state.map((move) => [move]) } };
       };
       return {
         pairs: meetings.flatMap((meeting) => (meeting.round.length > 1 ? collisionItem(paced(meeting)) : [])),
         bursts: meetings.flatMap((meeting) =>
-          meeting.round.length > 1 ? [] : proposedBurst(meeting, profiler, true, paced(meeting)).item,
+          meeting.round.length > 1 ? [] : proposedBurst(meeting, profiled, true, paced(meeting)).item,
         ),
       };
     };
     const limit: LimitSubject = {
       name: f,
-      subject: profiler.experimentOf([], walk.slice(-1)),
+      subject: profiled.experimentOf([], walk.slice(-1)),
       walk,
       known: situation.walk.length,
       earlierRequest:

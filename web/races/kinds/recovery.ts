@@ -12,7 +12,7 @@ import type { StepFault } from '../../end-states.ts';
 import { endVerdicts, passes, stepFaultKinds, stepFaultMoments } from '../../end-states.ts';
 import { serialEquivalenceCheck } from '../../evidence.ts';
 import type { ClientMove } from '../experiment.ts';
-import type { Lab } from '../lab/lab.ts';
+import type { KnownPrograms } from '../lab/known-programs.ts';
 import { Abandoned, unlessAbandoned } from '../lab/lab.ts';
 import { clientMove, microseconds } from '../move-notation.ts';
 import { duplicateOf, Moves, quorumLabel, withValues } from '../moves.ts';
@@ -102,18 +102,18 @@ export const recovery: ExperimentKind<RecoveryExperiment, FollowedWork> = {
 /** Selects the surveyed cases with a single request whose work continues after the response, passes through other programs, or is replicated. */
 export const worksIn = (survey: SurveyResult): Meeting[] =>
   survey.meetings
-    .filter(({ round }) => round.length === 1 && survey.profiler.system.targeted === undefined)
+    .filter(({ round }) => round.length === 1 && survey.profiled.system.targeted === undefined)
     .filter((each) =>
-      survey.profiler.startsWork(each.situations[0]!, quorumReadsOf(each, survey).length > 0),
+      survey.profiled.startsWork(each.situations[0]!, quorumReadsOf(each, survey).length > 0),
     );
 
 /** Whether a scenario has any fault for a step. Webhooks that come late or twice do not count. */
-export const mayBreakSteps = (allowed: SurveyResult['allowed'], { entries }: Lab): boolean =>
+export const mayBreakSteps = (allowed: SurveyResult['allowed'], { entries }: KnownPrograms): boolean =>
   [...entries.keys()].flatMap(allowed).some((by) => by !== 'late' && by !== 'twice');
 
 function propose(survey: SurveyResult): Proposal[] {
-  const { profiler, moves, allowed } = survey;
-  if (!mayBreakSteps(allowed, profiler.lab)) return [];
+  const { profiled, moves, allowed } = survey;
+  if (!mayBreakSteps(allowed, profiled.programs)) return [];
   const works = distinctBy(worksIn(survey), ({ round, situations }) => [
     moves.signatureOf(round[0]!),
     courseOf({ call: situations[0]!.call, appended: [] }),
@@ -140,14 +140,14 @@ export function recoveryOf(
   survey: SurveyResult,
   variants: readonly ClientMove[] = [],
 ): AgendaItem {
-  const { profiler, moves } = survey;
-  const variant = variantNameOf([...meeting.state, ...meeting.round], profiler.profiles, moves);
-  const { state, round, probes } = subjectOf(meeting, profiler).subject;
+  const { profiled, moves } = survey;
+  const variant = variantNameOf([...meeting.state, ...meeting.round], profiled.profiles, moves);
+  const { state, round, probes } = subjectOf(meeting, profiled).subject;
   // Keep only reads that show the request's effect without using a store. The stores are inspected directly, so other reads add nothing.
   const reads = probes.filter(
     ({ f }) =>
-      profiler.profiles.get(f)?.situations[0]?.call.readWriteSet.every(({ store }) => store === 'call') &&
-      profiler.profiles.get(round[0]!.f)!.shownBy.includes(f),
+      profiled.profiles.get(f)?.situations[0]?.call.readWriteSet.every(({ store }) => store === 'call') &&
+      profiled.profiles.get(round[0]!.f)!.shownBy.includes(f),
   );
   const experiment: RecoveryExperiment = {
     kind: 'recovery',
@@ -167,10 +167,10 @@ export function recoveryOf(
 }
 
 /** The reads that follow a write to what may be a quorum store, also with the ids that it returns. Empty for any other request. */
-export function quorumReadsOf({ state, round, situations }: Meeting, { profiler, moves }: SurveyResult) {
-  const sets = replicatedMachinesOf(profiler.system.scenario);
+export function quorumReadsOf({ state, round, situations }: Meeting, { profiled, moves }: SurveyResult) {
+  const sets = replicatedMachinesOf(profiled.system.scenario);
   const reads = sets.length > 0 ? moves.probes([...state, ...round], round, true) : [];
-  const calls = reads.flatMap(({ f }) => profiler.profiles.get(f)?.situations ?? []).map(({ call }) => call);
+  const calls = reads.flatMap(({ f }) => profiled.profiles.get(f)?.situations ?? []).map(({ call }) => call);
   if (!mayUseQuorums(situations[0]!.call, calls, sets)) return [];
   return reads.map((read, at) => withValues(read, { label: `${quorumLabel}${at + 1}` }));
 }

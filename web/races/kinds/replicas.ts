@@ -19,7 +19,8 @@ import type { Call, Observed } from '../observation.ts';
 import { callsOf, hasSucceeded, routeOf, routeTextOf, sortedRoutes } from '../observation.ts';
 import type { Omission } from '../results.ts';
 import { accessCountOf, type Meeting, ranks } from '../survey/pairs.ts';
-import { affects, dataOf, type Profiler } from '../survey/profiles.ts';
+import type { ProfiledSystem } from '../survey/profiled-system.ts';
+import { affects, dataOf } from '../survey/profiles.ts';
 import type { AgendaItem, ExperimentJudgement, ExperimentKind, ItemSubject, JudgingContext } from './kind.ts';
 import {
   assumingMemory,
@@ -50,9 +51,9 @@ export const replicas: ExperimentKind = {
     readsReplicas(experiment)
       ? undefined
       : 'its probes must go to at least two replicas, as in value: { replica: api2 }',
-  propose: ({ profiler, moves, meetings }) =>
-    new ReplicaPlan(profiler, moves).writesAmong(meetings).map((meeting) => {
-      const item = replicasItem(subjectOf(meeting, profiler), meeting.unrelated);
+  propose: ({ profiled, moves, meetings }) =>
+    new ReplicaPlan(profiled, moves).writesAmong(meetings).map((meeting) => {
+      const item = replicasItem(subjectOf(meeting, profiled), meeting.unrelated);
       const beginning = workOf[meeting.concernsMemory ? 'freshStart' : 'experiment'];
       return {
         item: meeting.concernsMemory ? assumingMemory(item) : item,
@@ -104,11 +105,11 @@ function replicasItem(item: ItemSubject, unrelated: readonly string[] = []): Age
 
 /** Plans the experiments for the programs whose replicas answer the clients' requests. */
 export class ReplicaPlan {
-  readonly #profiler: Profiler;
+  readonly #profiled: ProfiledSystem;
   readonly #moves: Moves;
 
-  constructor(profiler: Profiler, moves: Moves) {
-    this.#profiler = profiler;
+  constructor(profiled: ProfiledSystem, moves: Moves) {
+    this.#profiled = profiled;
     this.#moves = moves;
   }
 
@@ -126,7 +127,7 @@ export class ReplicaPlan {
     return writes.flatMap((meeting) => {
       const all = this.#readsAfter(meeting);
       const mayUseMemory = ({ f }: ClientMove) =>
-        Number(this.#profiler.profiles.get(f)!.mayUseMemory === true);
+        Number(this.#profiled.profiles.get(f)!.mayUseMemory === true);
       const others = distinctBy(
         all.filter((read) => !this.#isConcerned(read, meeting)),
         ({ f }) => f,
@@ -162,16 +163,16 @@ export class ReplicaPlan {
 
   /** The reads to send after the round, including reads of what it creates. Only those that several replicas serve are kept. */
   #readsAfter({ state, round, probes }: Meeting): ClientMove[] {
-    const { profiles, lab, system } = this.#profiler;
+    const { profiles, programs, system } = this.#profiled;
     const listed = this.#moves.probes([...state, ...round], round, system.support.hasUsers);
     return distinctBy([...listed, ...probes], readOf)
-      .filter(({ f }) => lab.replicasFor(f).length > 1 && profiles.has(f))
+      .filter(({ f }) => programs.replicasFor(f).length > 1 && profiles.has(f))
       .map((read, at) => withValues(read, { label: `final.${at + 1}` }));
   }
 
   /** Whether a write of the round changes what a read uses, or has been seen to change its answer. */
   #isConcerned({ f }: ClientMove, { round, situations }: Meeting): boolean {
-    const { profiles } = this.#profiler;
+    const { profiles } = this.#profiled;
     const used = dataOf(profiles.get(f)!.situations[0]!);
     return situations.some(
       (write, at) =>
@@ -181,7 +182,7 @@ export class ReplicaPlan {
   }
 
   #mayBeStale(read: ClientMove, meeting: Meeting): boolean {
-    return this.#profiler.profiles.get(read.f)!.isRemembered === true && this.#isConcerned(read, meeting);
+    return this.#profiled.profiles.get(read.f)!.isRemembered === true && this.#isConcerned(read, meeting);
   }
 
   /**
@@ -189,9 +190,9 @@ export class ReplicaPlan {
    * @param cold how many replicas get no read before the round
    */
   #across(meeting: Meeting, reads: MoveSequence, places: readonly number[], cold: number): Meeting {
-    const { lab, profiles } = this.#profiler;
+    const { programs, profiles } = this.#profiled;
     const everywhere = (read: ClientMove, suffix: string) =>
-      lab.replicasFor(read.f).map((replica) => sentTo(replica, duplicateOf(read, suffix)));
+      programs.replicasFor(read.f).map((replica) => sentTo(replica, duplicateOf(read, suffix)));
     const canPrecede = (read: ClientMove) => !meeting.round.some((move) => refersTo(read, move));
     const warmUp = reads
       .filter((read) => profiles.get(read.f)!.isRemembered && canPrecede(read))
@@ -200,7 +201,7 @@ export class ReplicaPlan {
       ...meeting,
       state: [...meeting.state, ...warmUp],
       round: meeting.round.map((move, at) => {
-        const replica = lab.replicasFor(move.f)[places[at]!];
+        const replica = programs.replicasFor(move.f)[places[at]!];
         return replica === undefined ? move : withValues(move, { replica });
       }),
       probes: ['a', 'b'].flatMap((pass) => reads.flatMap((read) => everywhere(read, pass))),

@@ -7,8 +7,6 @@
 import { distinctBy } from '../../../sim/check/collections.ts';
 import { isCrashPoint, isOn } from '../../../sim/engine/run/drivers/interruptions.ts';
 import { callFaults, type Interruption } from '../../../sim/engine/scenario/interruption.ts';
-import type { Scenario } from '../../../sim/engine/scenario/scenario.ts';
-import { allowsFault } from '../../../sim/engine/world/faults/permissions.ts';
 import type { Access } from '../../../sim/engine/world/programs/accesses.ts';
 import {
   changedBy,
@@ -20,13 +18,11 @@ import {
   readBy,
   writtenBy,
 } from '../../../sim/engine/world/programs/read-write-sets.ts';
-import { calleeFaults } from '../../end-states.ts';
 import { type ClientMove, type Round, roundUs, unscheduled } from '../experiment.ts';
-import type { Lab } from '../lab/lab.ts';
 import { duplicateOf, withValues } from '../moves.ts';
 import type { Call, Observed } from '../observation.ts';
 import { durationUsOf } from '../observation.ts';
-import type { TestedSystem } from '../system.ts';
+import type { AllowedFaults } from '../permitted-faults.ts';
 
 /** A request that is silent for longer than this waits for a timer or for work in memory, where it cannot be held. */
 export const unholdableUs = 8_000;
@@ -231,56 +227,6 @@ export const simultaneous = (round: Round, readWriteSet: ReadWriteSet): Round[] 
     : []),
   round,
 ];
-
-/** The faults that may hit the program, database or mock on a machine: interruptions, and the names of `calleeFaults`. */
-export type AllowedFaults = (host: string) => readonly (Interruption['by'] | (string & {}))[];
-
-/** @param lab knows the entry of each machine once it has started a world */
-export const allowedIn =
-  (scenario: Scenario, lab: Pick<Lab, 'entries'>): AllowedFaults =>
-  (host) =>
-    faultsOn(host, lab.entries.get(host) ?? host, scenario);
-
-/** The faults allowed in a system. A test that targets specific requests only gets crashes, if it asks; otherwise the scenario decides. */
-export const allowedFor = ({ scenario, targeted }: TestedSystem, lab: Pick<Lab, 'entries'>): AllowedFaults =>
-  targeted === undefined ? allowedIn(scenario, lab) : () => (targeted.crashes ? ['kill'] : []);
-
-/** Allows, on every machine, the kinds of faults that the given moves already have. */
-export const allowedLike =
-  (moves: Round): AllowedFaults =>
-  () =>
-    moves.flatMap(({ interrupt }) => interrupt?.by ?? []);
-
-function faultsOn(
-  host: string,
-  entry: string,
-  { nemesis, faults, without = [], machines }: Scenario,
-): string[] {
-  const spec = machines[entry];
-  if (spec?.kind === 'mock') return callFaults.filter((by) => (spec.faults?.[by]?.[0] ?? 0) > 0);
-  if (spec?.kind !== 'program' && spec?.kind !== 'service') return [];
-  const hits = (targets: unknown) =>
-    Array.isArray(targets) ? targets.includes(host) : targets !== 'one-client';
-  const timed = faults
-    .map(({ fault }) => fault)
-    .filter((fault) => !('targets' in fault) || hits(fault.targets));
-  const allows = (kind: (typeof without)[number], variant?: string) =>
-    !without.includes(kind) &&
-    (timed.some((fault) => fault.kind === kind) ||
-      (nemesis?.targets.some(hits) === true && allowsFault(nemesis, kind, variant)));
-  const storage = [
-    ...(nemesis ? (nemesis.storage ?? ['torn']) : []),
-    ...timed.flatMap((fault) => (fault.kind === 'kill' ? fault.storage : [])),
-  ];
-  const ways = {
-    kill: allows('kill'),
-    'power-loss': allows('kill') && storage.some((effect) => effect !== 'keep'),
-    disconnect: allows('packet', 'reset'),
-    delay: allows('pause') || allows('partition'),
-  };
-  const shared = calleeFaults().flatMap(({ name, needs }) => (allows(...needs) ? name : []));
-  return [...Object.entries(ways).flatMap(([by, isAllowed]) => (isAllowed ? by : [])), ...shared];
-}
 
 /** What a request does when nothing disturbs it. */
 export interface UsualCourse {

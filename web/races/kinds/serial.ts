@@ -11,10 +11,9 @@ import { changeOf } from '../judge/difference.ts';
 import { allExemptions } from '../judge/exemptions.ts';
 import type { Fit } from '../judge/judge.ts';
 import type { Fitted } from '../judge/references.ts';
-import { isIgnored } from '../judge/result.ts';
 import { violationOf } from '../judge/violation.ts';
 import type { Observed } from '../observation.ts';
-import { callsOf } from '../observation.ts';
+import { callsOf, isIgnored } from '../observation.ts';
 import type { Omission } from '../results.ts';
 import type { ExperimentJudgement, JudgingContext } from './kind.ts';
 

@@ -96,8 +96,8 @@ export const stampede: ExperimentKind = {
  * Proposes stampede searches for the reads that look cached: they load less when repeated, or may answer from memory. Reads that need the
  * same starting state share one search.
  */
-function propose({ profiler, moves }: SurveyResult): Proposal[] {
-  const { profiles, system } = profiler;
+function propose({ profiled, moves }: SurveyResult): Proposal[] {
+  const { profiles, system } = profiled;
   if (system.scenario.workload.clients < 2) return [];
   const all = [...profiles.values()];
   // A cache may be filled when the program starts, or by a write.
@@ -117,7 +117,7 @@ function propose({ profiler, moves }: SurveyResult): Proposal[] {
       move: withValues(duplicateOf(first!.walk.at(-1)!, `r${at}`), { replica: first!.call.servedBy }),
       hit: repeated!,
     }));
-    const { state } = profiler.experimentOf(stateOf(group[0]!.situations[0]!), []);
+    const { state } = profiled.experimentOf(stateOf(group[0]!.situations[0]!), []);
     return { item: stampedeItem(state, cachedReads), rank: ranks.stampedes, work };
   });
 }

@@ -19,7 +19,8 @@ import type { Call, Observed } from '../observation.ts';
 import { callsOf, routeOf, routeTextOf } from '../observation.ts';
 import type { CoverageShare } from '../results.ts';
 import { ranks } from '../survey/pairs.ts';
-import type { Profiler, Situation } from '../survey/profiles.ts';
+import type { ProfiledSystem } from '../survey/profiled-system.ts';
+import type { Situation } from '../survey/profiles.ts';
 import type { AgendaItem, ExperimentJudgement, ExperimentKind, ItemSubject } from './kind.ts';
 import { assumingMemory, subjectLike } from './kind.ts';
 import { itemSearchedBy, ScheduleSearch } from './schedule-search.ts';
@@ -56,10 +57,10 @@ export const startUp: ExperimentKind = {
       ? undefined
       : `each client of a start-up must be a replica${ids.length > 0 ? `, such as ${ids[0]}` : '; give a program count: 2'}`;
   },
-  propose: ({ profiler }) =>
-    entriesOf(profiler.system.scenario.machines, 'program').flatMap(([entry, { count }]) =>
-      count > 1 && profiler.lab.startWriters.includes(entry)
-        ? { item: itemOf(entry, profiler), rank: ranks.startUp, work }
+  propose: ({ profiled }) =>
+    entriesOf(profiled.system.scenario.machines, 'program').flatMap(([entry, { count }]) =>
+      count > 1 && profiled.programs.startWriters.includes(entry)
+        ? { item: itemOf(entry, profiled), rank: ranks.startUp, work }
         : [],
     ),
   itemsLike: (experiment) => [startUpItem(subjectLike(experiment))],
@@ -95,10 +96,10 @@ const startUpItem = ({ subject, ...rest }: ItemSubject): AgendaItem =>
     itemSearchedBy(StartUpSearch, 'colliding', { ...rest, subject: { ...subject, kind: startUp.name } }),
   );
 
-function itemOf(entry: string, { lab, profiles }: Profiler): AgendaItem {
-  const ids = [...lab.entries.keys()].filter((id) => lab.entries.get(id) === entry).slice(0, 2);
+function itemOf(entry: string, { programs, profiles }: ProfiledSystem): AgendaItem {
+  const ids = [...programs.entries.keys()].filter((id) => programs.entries.get(id) === entry).slice(0, 2);
   const isServed = ({ walk, call }: Situation) =>
-    walk.length === 1 && lab.entries.get(call.servedBy ?? '') === entry;
+    walk.length === 1 && programs.entries.get(call.servedBy ?? '') === entry;
   const probes = [...profiles.values()]
     .map(({ situations }) => situations[0]!)
     .filter(isServed)

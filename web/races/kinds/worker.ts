@@ -140,8 +140,8 @@ function jobOf({ call, background }: Pick<Situation, 'call' | 'background'>): Re
  * Proposes experiments for each write that queues a job. The job is raced against the writes that use its data, and against those that have
  * never succeeded, since they may only work while the job is unfinished.
  */
-function propose({ profiler, moves }: SurveyResult): Proposal[] {
-  const { profiles, system } = profiler;
+function propose({ profiled, moves }: SurveyResult): Proposal[] {
+  const { profiles, system } = profiled;
   if (system.scenario.workload.clients < 2) return [];
   const writes = distinctBy(
     system.support.requests.filter(({ isChosen, isRead }) => isChosen && !isRead),
@@ -181,11 +181,11 @@ function propose({ profiler, moves }: SurveyResult): Proposal[] {
       ];
       const subject = {
         name: `${name} × ${request.name} × worker`,
-        subject: profiler.experimentOf(state, round),
+        subject: profiled.experimentOf(state, round),
         known: [],
       };
       if (buildsOnJob) {
-        const alone = profiler.experimentOfLast(queuing.walk);
+        const alone = profiled.experimentOfLast(queuing.walk);
         return { item: untriedItem(subject.name, alone), rank: ranks.worker, work: 0 };
       }
       const work = (5 + job.length) * (job.length + queuing.call.readWriteSet.length + workOf.freshStart);

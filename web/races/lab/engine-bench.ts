@@ -17,7 +17,6 @@ import type { Machine } from '../../../sim/engine/world/machines/machine.ts';
 import type { ReadWriteSet } from '../../../sim/engine/world/programs/read-write-sets.ts';
 import type { Change } from '../../../sim/engine/world/programs/store.ts';
 import { type ClientMove, hangsUp } from '../experiment.ts';
-import { isIgnored } from '../judge/result.ts';
 import type { Call } from '../observation.ts';
 import type { BenchedSystem, BenchOptions } from './bench.ts';
 import { Bench, programsIn, quietUs, slownessUs, timeoutUs } from './bench.ts';
@@ -192,7 +191,7 @@ export class EngineBench extends Bench {
         operation,
         readWriteSet: interruptions.readWriteSetOf(id),
         isRead,
-        ignores: (place) => isIgnored(place, this.system.ignore),
+        ignore: this.system.ignore,
         ...answer,
         ...support.traitsOf(context, operation),
       };

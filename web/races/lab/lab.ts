@@ -5,7 +5,6 @@
 
 import { causeOf } from '../../../sim/engine/run/judging/causes.ts';
 import type { Outcome } from '../../../sim/engine/run/outcome.ts';
-import { entriesOf } from '../../../sim/engine/scenario/machines/spec.ts';
 import type { ClientMove, Experiment, Round } from '../experiment.ts';
 import { replicaOf, sequenceOf, unscheduled } from '../experiment.ts';
 import { burstOf } from '../judge/copies.ts';
@@ -19,6 +18,7 @@ import type { TestedSystem } from '../system.ts';
 import { openBench } from '../system.ts';
 import type { Bench, InTurn, Retried, Staging } from './bench.ts';
 import { WorldEnded } from './bench.ts';
+import { KnownPrograms } from './known-programs.ts';
 import { quotaWaitUsOf } from './quotas.ts';
 import { forever, longerRetentionUs } from './retention.ts';
 
@@ -56,20 +56,12 @@ export const unlessAbandoned = <T>(task: Promise<T>): Promise<T | undefined> =>
 type Beginning = 'restored' | 'cold' | 'approximate';
 
 /** All methods that play something throw `Abandoned` at a violation, and `WorldEnded` if the system cannot be simulated. */
-export class Lab {
+export class Lab extends KnownPrograms {
   /** The outcomes of the worlds that have ended. */
   readonly outcomes: Outcome[] = [];
   readonly concerns: Concern[] = [];
   /** The entries of `ignore` that have matched nothing so far. */
   unusedIgnores: readonly string[];
-  /** The entry of each machine, such as `api` for `api2`. Like the next two fields, it is only known after the first experiment. */
-  entries: Bench['entries'] = new Map();
-  startUs = 0;
-  startWriters: Bench['startWriters'] = [];
-  /** How long programs remember each request after an undo, by the name of the request. */
-  readonly #retentionsUs: Map<string, number>;
-  /** By the name of a request: the entry of the program that has answered it. */
-  readonly #servers = new Map<string, string | undefined>();
   readonly #readWriteSets = new Map<string, Call['readWriteSet']>();
   readonly #system: TestedSystem;
   readonly #seed: string;
@@ -86,9 +78,15 @@ export class Lab {
 
   /** @param retentionsUs how long programs remember each request, as an earlier lab has learnt */
   constructor(system: TestedSystem, seed: string, retentionsUs: Iterable<readonly [string, number]> = []) {
+    super(system.scenario.machines, {
+      entries: new Map(),
+      startUs: 0,
+      startWriters: [],
+      retentionsUs: new Map(retentionsUs),
+      servers: new Map(),
+    });
     this.#system = system;
     this.#seed = seed;
-    this.#retentionsUs = new Map(retentionsUs);
     this.unusedIgnores = system.ignore;
   }
 
@@ -101,30 +99,9 @@ export class Lab {
     }
   }
 
-  /** How long a program needs to be back after a crash. */
-  get restartUs(): number {
-    return this.startUs + 1_000_000;
-  }
-
-  get retentionsUs(): ReadonlyMap<string, number> {
-    return this.#retentionsUs;
-  }
-
-  /** The longest time for which programs remember any of these requests after an undo. */
-  retentionUsOf(moves: readonly Pick<ClientMove, 'f'>[]): number {
-    // A `protocol` machine always needs a fresh start, since there is no way to tell what it keeps in memory and what on disk.
-    if (entriesOf(this.#system.scenario.machines, 'protocol').length > 0) return forever;
-    return Math.max(0, ...moves.map(({ f }) => this.#retentionsUs.get(f) ?? 0));
-  }
-
-  /** Whether each experiment with these moves begins with a fresh start, so that its state cannot be wrong. */
-  alwaysStartsFresh(moves: Round): boolean {
-    return this.retentionUsOf(moves) === forever;
-  }
-
   /** Notes that programs remember a request for at least `us`. */
   noteRetention(f: string, us: number): void {
-    this.#retentionsUs.set(f, Math.max(us, this.#retentionsUs.get(f) ?? 0));
+    this.facts.retentionsUs.set(f, Math.max(us, this.facts.retentionsUs.get(f) ?? 0));
   }
 
   /** Notes that the experiments so far have left something that no undo removes, such as a filled cache or a used-up quota. */
@@ -140,11 +117,6 @@ export class Lab {
   /** What a request has done when it was last part of a round. Empty if it never was. */
   lastReadWriteSetOf(f: string): Call['readWriteSet'] {
     return this.#readWriteSets.get(f) ?? [];
-  }
-
-  /** All machines of the program that has answered a request. Empty if none has. */
-  replicasFor(f: string): string[] {
-    return [...this.entries].flatMap(([id, entry]) => (entry === this.#servers.get(f) ? id : []));
   }
 
   /**
@@ -163,13 +135,13 @@ export class Lab {
 
   /** Performs a task in which programs are taken to remember some moves for ever. */
   async assumingMemoryOf<T>(moves: Round, task: () => Promise<T>): Promise<T> {
-    const known = moves.map(({ f }) => [f, this.#retentionsUs.get(f) ?? 0] as const);
-    for (const { f } of moves) this.#retentionsUs.set(f, forever);
+    const known = moves.map(({ f }) => [f, this.facts.retentionsUs.get(f) ?? 0] as const);
+    for (const { f } of moves) this.facts.retentionsUs.set(f, forever);
     try {
       return await task();
     } finally {
       this.#isSpoilt = true;
-      for (const [f, us] of known) this.#retentionsUs.set(f, us);
+      for (const [f, us] of known) this.facts.retentionsUs.set(f, us);
     }
   }
 
@@ -211,7 +183,7 @@ export class Lab {
       const kept = bench.keptConnections;
       const seen = await bench.guarded(() => play(bench));
       for (const { operation, servedBy } of [...callsOf(seen), ...seen.probes])
-        if (servedBy !== undefined) this.#servers.set(operation.f, this.entries.get(servedBy));
+        if (servedBy !== undefined) this.facts.servers.set(operation.f, this.entries.get(servedBy));
       for (const { operation, readWriteSet } of callsOf(seen))
         this.#readWriteSets.set(operation.f, readWriteSet);
       this.unusedIgnores = this.unusedIgnores.filter((entry) => !isIgnoreUsed(entry, seen));
@@ -355,8 +327,10 @@ export class Lab {
     [this.#bench, this.#state, this.#played] = [bench, [], []];
     await bench.guarded(() => bench.start(repetition * repetitionUs));
     this.#system.onPlayed?.([]);
-    this.entries = bench.entries;
-    if (!holdBoot) [this.startUs, this.startWriters] = [bench.startUs, bench.startWriters];
+    this.#system.onStarted?.(bench.run);
+    const { facts } = this;
+    facts.entries = bench.entries;
+    if (!holdBoot) [facts.startUs, facts.startWriters] = [bench.startUs, bench.startWriters];
   }
 }
 

@@ -2,7 +2,7 @@
 
 import { getOrCreate } from '../../../sim/check/collections.ts';
 import type { Run } from '../../../sim/engine/run/build.ts';
-import { interruptionLabel } from '../../../sim/engine/run/drivers/interruptions.ts';
+import { withinOutage } from '../../../sim/engine/scenario/assumptions.ts';
 import { build } from '../../../sim/engine/search/nemesis/faults.ts';
 import { applicationLengthsUs } from '../../../sim/engine/search/nemesis/lengths.ts';
 import type { Access, PendingResult } from '../../../sim/engine/world/programs/accesses.ts';
@@ -189,7 +189,7 @@ export class Saboteur {
   #inject({ host, server }: Ends, message: PendingResult): void {
     const [world, fault] = [this.#world, this.#next!];
     const shared = calleeFaults().find(({ name }) => name === fault.by);
-    const forUs = lengthsUs[fault.by] ?? shared?.forUs ?? applicationLengthsUs.silence;
+    const forUs = this.#lengthUsOf(fault, shared?.forUs);
     const endUs = world.nowUs + forUs;
     if (this.injections.push({ fault, atUs: world.nowUs, steps: this.steps.length }) === 1)
       world.at(world.nowUs, this.onInjection);
@@ -197,9 +197,9 @@ export class Saboteur {
     world.programs.traceDisturbance(host, stepFaultEvent, { ...fault });
     if (shared !== undefined) {
       const aimed = shared.build({ victim: world.machine(server) }, undefined);
-      world.at(world.nowUs, () => this.#bench.run.faults.start(aimed, { label: interruptionLabel, forUs }));
+      world.at(world.nowUs, () => this.#bench.interruptions.start(aimed, forUs));
     } else if (fault.by === 'error' || fault.by === 'timeout') this.#ofMock = fault;
-    else if (fault.by === 'caller-crash') this.#crashCaller(host, fault, message);
+    else if (fault.by === 'caller-crash') this.#crashCaller(host, fault, message, forUs);
     else if (fault.by === 'delay' || fault.by === 'loss') {
       world.programs.disturbances.note(forUs, 'delay');
       const letGo = message.hold?.();
@@ -210,14 +210,20 @@ export class Saboteur {
     } else {
       world.programs.disturbances.note(forUs, 'disconnect');
       message.disconnect?.();
-      if (fault.by === 'callee-crash') world.at(world.nowUs, () => this.#takeDown(server));
+      if (fault.by === 'callee-crash') world.at(world.nowUs, () => this.#takeDown(server, forUs));
     }
     // Only a second or later fault can hit a program that is still restarting after a crash.
     if (this.injections.length > 1) world.at(world.nowUs, () => this.#forgiveStarts(this.endUs));
   }
 
-  #crashCaller(host: string, { when }: StepFault, message: PendingResult): void {
-    const kill = () => this.#kill(host, applicationLengthsUs.restart);
+  #lengthUsOf({ by }: StepFault, sharedUs = applicationLengthsUs.silence): number {
+    const us = lengthsUs[by] ?? sharedUs;
+    // How long a mock takes to time out is the mock's own setting.
+    return by === 'timeout' ? us : withinOutage(us, this.#bench.run.scenario);
+  }
+
+  #crashCaller(host: string, { when }: StepFault, message: PendingResult, forUs: number): void {
+    const kill = () => this.#kill(host, forUs);
     const letGo = when === 'after' ? message.hold?.() : undefined;
     // Unless a reply is being held back, kill the program at once, so that it neither sees the reset nor continues after a synchronous
     // call.
@@ -233,18 +239,18 @@ export class Saboteur {
   /**
    * Takes a server down for a while. A program is killed, whereas a database only drops and refuses connections, so that it keeps its data.
    */
-  #takeDown(server: string): void {
+  #takeDown(server: string, forUs: number): void {
     if (this.#isProgram(server)) {
-      this.#kill(server, applicationLengthsUs.absence);
+      this.#kill(server, forUs);
       return;
     }
-    this.#outagesUs.set(server, this.#world.nowUs + applicationLengthsUs.absence);
+    this.#outagesUs.set(server, this.#world.nowUs + forUs);
     for (const { socket } of this.connections.filter((each) => each.server === server))
       socket.resultAt().disconnect!();
   }
 
   #kill(host: string, forUs: number): void {
-    this.#bench.run.faults.start(build.kill([host], 'keep'), { label: interruptionLabel, forUs });
+    this.#bench.interruptions.start(build.kill([host], 'keep'), forUs);
     this.#bootsUs.set(host, this.#world.nowUs + forUs);
     this.#expectBootAt(this.#world.nowUs + forUs);
   }

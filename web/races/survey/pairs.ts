@@ -15,7 +15,8 @@ import {
   valuesOf,
   withValues,
 } from '../moves.ts';
-import { affects, courseOf, dataOf, type Profiler, type Situation, type UsedData } from './profiles.ts';
+import type { ProfiledSystem } from './profiled-system.ts';
+import { affects, courseOf, dataOf, type Situation, type UsedData } from './profiles.ts';
 import { hasStake } from './prospects.ts';
 
 /** One request or two, and the state from which they are sent. */
@@ -50,7 +51,12 @@ export const probesMax = 12;
 
 /** @param only an extra situation that is not in `profiles`. If it is given, only the meetings that involve it are returned */
 export function meetingsOf(
-  { profiles, cachedReads, lab, system }: Pick<Profiler, 'profiles' | 'cachedReads' | 'lab' | 'system'>,
+  {
+    profiles,
+    cachedReads,
+    programs,
+    system,
+  }: Pick<ProfiledSystem, 'profiles' | 'cachedReads' | 'programs' | 'system'>,
   moves: Moves,
   only?: Situation,
 ): Meeting[] {
@@ -74,7 +80,7 @@ export function meetingsOf(
         isSimplest: situation === situations[0],
         isWrite: !situation.call.isRead || (hasEffect && !onlyLogs(situation)),
         usesMemory:
-          lab.retentionUsOf(situation.walk.slice(-1)) > 0 || situation.call.readWriteSet.length === 0,
+          programs.retentionUsOf(situation.walk.slice(-1)) > 0 || situation.call.readWriteSet.length === 0,
       })),
     ),
     ({ situation }) => situation.walk.map((move) => [signatureOf(move), move.value]),
@@ -85,9 +91,9 @@ export function meetingsOf(
    * Chooses the reads to send after a round. Skips those that only query tables, since the changed rows already show all that they would.
    */
   const probesFor = (state: MoveSequence, round: MoveSequence): MoveSequence => {
-    const usesMemory = lab.retentionUsOf(round) > 0;
+    const usesMemory = programs.retentionUsOf(round) > 0;
     const isTelling = ({ f }: ClientMove) => {
-      if (cachedReads.has(f) && lab.retentionUsOf([{ f }]) > lab.retentionUsOf(round)) return false;
+      if (cachedReads.has(f) && programs.retentionUsOf([{ f }]) > programs.retentionUsOf(round)) return false;
       const { readWriteSet = [] } = profiles.get(f)?.situations[0]?.call ?? {};
       const isShown = round.some((move) => profiles.get(move.f)!.shownBy.includes(f));
       const isCached = readWriteSet.some((access) => !isSql(access) && access.writes.length > 0);
@@ -120,7 +126,7 @@ export function meetingsOf(
       const mayBeHurt =
         system.consistency === 'strict' ||
         cachedReads.has(second.f) ||
-        (profiles.get(second.f)!.isRemembered && lab.replicasFor(second.f).length > 1) ||
+        (profiles.get(second.f)!.isRemembered && programs.replicasFor(second.f).length > 1) ||
         intersect(second.situation.routine, changed) ||
         (first.usesMemory && (!isInstant || changed.length > 0)) ||
         queries > 1 ||

@@ -83,7 +83,7 @@ function behaviourBeside(tables: readonly string[], call: Call): string {
   const readWriteSet = call.readWriteSet.filter(
     ({ writes }) => !writes.some((place) => tables.includes(place)),
   );
-  return `${call.operation.f} ${behaviourOf({ ...call, readWriteSet, ignores: () => false })}`;
+  return `${call.operation.f} ${behaviourOf({ ...call, readWriteSet, ignore: [] })}`;
 }
 
 /** The tables that some of these lists have, and others lack. */

@@ -7,7 +7,8 @@ import { distinctBy, maxBy } from '../../../sim/check/collections.ts';
 import { isSql } from '../../../sim/engine/world/programs/read-write-sets.ts';
 import type { ClientMove } from '../experiment.ts';
 import { unlessAbandoned } from '../lab/lab.ts';
-import { type Profiler, type Situation, stateOf } from './profiles.ts';
+import type { Profiler } from './profiler.ts';
+import { type Situation, stateOf } from './profiles.ts';
 import type { SampledLogs } from './sampled-logs.ts';
 import { situationsIn } from './surroundings.ts';
 

@@ -9,48 +9,52 @@ import {
 } from '../../../sim/engine/world/programs/read-write-sets.ts';
 import type { OtherRequests } from '../judge/difference.ts';
 import { steadyScenario, type TestedSystem } from '../system.ts';
-import type { Profiler, Situation } from './profiles.ts';
+import type { ProfiledSystem } from './profiled-system.ts';
+import type { Situation } from './profiles.ts';
 import { Routine } from './routine.ts';
 import type { SampledLogs } from './sampled-logs.ts';
 
 /** A copy of the system for the survey: it has no faults, and passes every observation to `logs`. */
-export const surveyedSystem = (given: TestedSystem, logs: SampledLogs): TestedSystem => ({
-  ...given,
-  scenario: steadyScenario(given.scenario),
-  onObserved(seen) {
-    logs.note(seen);
-    given.onObserved?.(seen);
-  },
-  // Also ignore the tables that log only a sample of the requests. A stray row there would look as if a state had not been restored.
-  get ignore() {
-    return [...given.ignore, ...logs.tables];
-  },
-});
+export function surveyedSystem(given: TestedSystem, logs: SampledLogs): TestedSystem {
+  // It also ignores the tables that log only a sample of the requests. A stray row there would look as if a state had not been restored.
+  // All calls share this list, so that a table which is recognised later is left out of the earlier ones, too.
+  const ignore = [...given.ignore];
+  return {
+    ...given,
+    scenario: steadyScenario(given.scenario),
+    ignore,
+    onObserved(seen) {
+      logs.note(seen);
+      ignore.splice(given.ignore.length, Infinity, ...logs.tables);
+      given.onObserved?.(seen);
+    },
+  };
+}
 
-export const situationsIn = ({ profiles }: Profiler): Situation[] =>
+export const situationsIn = ({ profiles }: ProfiledSystem): Situation[] =>
   [...profiles.values()].flatMap(({ situations }) => situations);
 
 /** The tables, keys and files that change while the system is idle, and that no request or webhook writes to. */
-export function ambientIn(profiler: Profiler): string[] {
-  const written = situationsIn(profiler).flatMap((each) => [
+export function ambientIn(profiled: ProfiledSystem): string[] {
+  const written = situationsIn(profiled).flatMap((each) => [
     ...writtenBy(each.call.readWriteSet),
-    ...profiler.writtenByWebhooks(each),
+    ...profiled.writtenByWebhooks(each),
   ]);
   // Match such keys by their prefix where possible, since a heartbeat's key may contain the random name of its process.
   const widened = (place: string) =>
     place.startsWith(`${kindOfData(place)}:`) && !written.map(kindOfData).includes(kindOfData(place))
       ? `${kindOfData(place)}:*`
       : place;
-  const places = profiler.ambient.filter((place) => place.includes('/') && !written.includes(place));
+  const places = profiled.ambient.filter((place) => place.includes('/') && !written.includes(place));
   return distinctBy(places.map(widened));
 }
 
-export function othersIn(profiler: Profiler): OtherRequests {
-  const readWriteSets = situationsIn(profiler).map(({ call }) => call.readWriteSet);
+export function othersIn(profiled: ProfiledSystem): OtherRequests {
+  const readWriteSets = situationsIn(profiled).map(({ call }) => call.readWriteSet);
   return {
     read: distinctBy(readWriteSets.flatMap(queriedIn)),
     inherited: distinctBy(readWriteSets.flatMap((readWriteSet) => [...inheritedBy(readWriteSet).keys()])),
-    shown: [...profiler.profiles.values()].flatMap(({ readAfterwards = [] }) => readAfterwards),
-    routine: Routine.forLeftovers(profiler.reads),
+    shown: [...profiled.profiles.values()].flatMap(({ readAfterwards = [] }) => readAfterwards),
+    routine: Routine.forLeftovers(profiled.reads),
   };
 }

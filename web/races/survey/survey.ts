@@ -8,14 +8,15 @@ import { distinctBy } from '../../../sim/check/collections.ts';
 import { entriesOf } from '../../../sim/engine/scenario/machines/spec.ts';
 import { intersect, isSql, readBy } from '../../../sim/engine/world/programs/read-write-sets.ts';
 import type { ListedRequest } from '../../../sim/http/serial-support.ts';
-import type { ClientMove } from '../experiment.ts';
 import { burstOf } from '../judge/copies.ts';
 import type { InTurn } from '../lab/bench.ts';
 import { unlessAbandoned } from '../lab/lab.ts';
 import { type MoveSequence, type Moves, refersTo, valuesOf } from '../moves.ts';
 import { behaviourOf, callsOf, isTurnedAway } from '../observation.ts';
 import { PreconditionSearch, prerequisitesOf, refusalIn } from './preconditions.ts';
-import { affects, courseOf, dataOf, type Profiler, type RequestProfile, type Situation } from './profiles.ts';
+import type { Profiler } from './profiler.ts';
+import { affects, courseOf, dataOf, type RequestProfile, type Situation } from './profiles.ts';
+import { repetitionsOf } from './repetitions.ts';
 
 /**
  * How many walks to try for a request that is refused, for one that succeeds without a visible effect, and in the quick search of `reach`.
@@ -299,7 +300,7 @@ export class RequestSurvey {
         others.push(latest);
         if (count === (isSought ? repeatsMax : Number(start === first.walk))) break;
         const previous: Situation = latest;
-        const walks = this.#repetitionsOf(previous.walk, first, start !== first.walk);
+        const walks = repetitionsOf(previous.walk, first, moves, start !== first.walk);
         const lastKind = kind;
         for (const walk of distinctBy(walks.slice(lastKind))) {
           kind = walks.indexOf(walk);
@@ -316,8 +317,7 @@ export class RequestSurvey {
         const hasTurned = latest === undefined || (count > 0 && courseOf(latest) !== courseOf(previous));
         if (hasTurned && isSought) lasts.push(previous);
       }
-      const next = (walk: MoveSequence) => this.#repetitionsOf(walk, first, false)[kind]!;
-      if (start === first.walk) profile.repeatable = latest && { situation: latest, next };
+      if (start === first.walk) profile.repeatable = latest && { situation: latest, first, way: kind };
     }
     profile.isLimited = lasts.some(({ walk }) => walk.filter(({ f }) => f === move.f).length > 1);
     for (const neighbour of neighbours) {
@@ -326,34 +326,6 @@ export class RequestSurvey {
       if (situation !== undefined) others.push(situation);
     }
     return [...new Set([first, ...lasts, ...distinctBy(others, courseOf)])];
-  }
-
-  /** Ways to send a request once more: with other data, unchanged, by other clients, and for another thing. */
-  #repetitionsOf(walk: MoveSequence, first: Situation, keepsValues: boolean): MoveSequence[] {
-    const moves = this.#moves;
-    const move = walk.at(-1)!;
-    const byOthers = [1, 2].map(
-      (places): ClientMove => ({ ...move, client: moves.clientAfter(move.client, places) }),
-    );
-    const sameThing = [
-      keepsValues ? move : moves.shifted(move),
-      move,
-      ...byOthers,
-      moves.shifted(move, moves.poolsOf(move)),
-    ];
-    // Different resources may share a limit, if the request reads the table that it adds to, or changes more than the resource itself.
-    const { changed, appended, call } = first;
-    const sharesLimit =
-      intersect(appended, readBy(call.readWriteSet)) ||
-      changed.length - appended.length > 1 ||
-      changed.length === 0;
-    const producer = first.walk.findLast(
-      (earlier) => earlier.f !== move.f && Object.keys(moves.requestOf(earlier).captures).length > 0,
-    );
-    return [
-      ...sameThing.map((next) => [...walk, moves.placed(walk, next)]),
-      ...(sharesLimit && producer ? [moves.joined(walk, first.walk, (earlier) => earlier === producer)] : []),
-    ];
   }
 }
 

@@ -4,7 +4,7 @@ import { forever } from '../lab/retention.ts';
 import type { MoveSequence, Moves } from '../moves.ts';
 import type { TargetedTest } from '../targeted-test.ts';
 import type { Meeting } from './pairs.ts';
-import type { Profiler } from './profiles.ts';
+import type { Profiler } from './profiler.ts';
 
 const probesMax = 12;
 /** How many reads are sent at most to learn what the service does for every request, such as counting it or renewing its session. */

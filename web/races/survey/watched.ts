@@ -13,7 +13,7 @@ import { EngineBench } from '../lab/engine-bench.ts';
 import { duplicateOf, labelOf, type MoveSequence, type Moves, valuesOf, withValues } from '../moves.ts';
 import type { TestedSystem } from '../system.ts';
 import { type Meeting, ranks } from './pairs.ts';
-import type { Profiler } from './profiles.ts';
+import type { Profiler } from './profiler.ts';
 
 const runs = 3;
 const operationsPerRun = 30;

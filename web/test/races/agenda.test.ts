@@ -15,7 +15,7 @@ import { disturbances, overtakings } from '../../races/kinds/schedules.ts';
 import { type MoveSequence, Moves, valuesOf, withValues } from '../../races/moves.ts';
 import { roundsOf, scriptOf } from '../../races/script.ts';
 import { meetingsOf, walksOf } from '../../races/survey/pairs.ts';
-import type { Profiler } from '../../races/survey/profiles.ts';
+import type { ProfiledSystem } from '../../races/survey/profiled-system.ts';
 import { access, call, readWriteSetOf } from './observations.ts';
 
 const workload = { clients: 3, keys: 2 } as Scenario['workload'];
@@ -42,13 +42,15 @@ describe('requests meet', () => {
       };
       return [f, { situations: [situation], hasEffect: true, shownBy: [] }] as const;
     });
-    const profiler = {
+    const profiled = {
       profiles: new Map(profiles),
       cachedReads: new Set(),
-      lab: { retentionUsOf: () => 0 },
+      programs: { retentionUsOf: () => 0 },
       system: { support, scenario: { workload } },
     };
-    const rounds = meetingsOf(profiler as unknown as Profiler, moves).filter(({ round }) => round.length > 1);
+    const rounds = meetingsOf(profiled as unknown as ProfiledSystem, moves).filter(
+      ({ round }) => round.length > 1,
+    );
     return [
       ...new Set(
         rounds.map(({ round }) =>
@@ -267,13 +269,13 @@ test.each([
       otherValues: [situationOf('off', ['db/count', 'db/duty'])],
       shownBy: [],
     };
-    const profiler = {
+    const profiled = {
       profiles: new Map([['report', profile]]),
       cachedReads: new Set(),
-      lab: { retentionUsOf: () => 0 },
+      programs: { retentionUsOf: () => 0 },
       system: { support, scenario: { workload } },
     };
-    const rounds = meetingsOf(profiler as unknown as Profiler, moves).map(({ round }) =>
+    const rounds = meetingsOf(profiled as unknown as ProfiledSystem, moves).map(({ round }) =>
       round
         .map(valuesOf)
         .map(({ doctor, duty }) => `${doctor} ${duty}`)

@@ -7,6 +7,7 @@ import type { SearchContext } from '../../races/kinds/kind.ts';
 import { Lab } from '../../races/lab/lab.ts';
 import { withValues } from '../../races/moves.ts';
 import type { WebScenario } from '../../races/scenario.ts';
+import { profiledBy, surveyOf } from '../../races/survey/system-survey.ts';
 import { describePairs } from './memory/pairs.ts';
 import { increment, type Service, type Steps, sleep, spawn, until, update, write } from './memory/steps.ts';
 import { regressionVerdictOf, sweepOf, systemOf } from './memory/sweep.ts';
@@ -153,7 +154,10 @@ test('a burst with too many orders to try is still compared where the order does
 
 test('a deadlock just after the start is handed to the check for hangs', async () => {
   const system = systemOf(lazy(put)(false), setting);
-  const item = (await agendaOf(system)).parts.flat().findLast(({ title }) => title === 'bursts of set')!;
+  const survey = await surveyOf(system);
+  const item = agendaOf(survey, profiledBy(survey, system))
+    .parts.flat()
+    .findLast(({ title }) => title === 'bursts of set')!;
   const lab = new Lab(system, '1');
   const stalled = { ...seen([]), stall: { silentUs: 5_000_000 } };
   const observe = vi.spyOn(lab, 'observe').mockResolvedValue(stalled);

@@ -557,7 +557,7 @@ const examples: Partial<Record<ExemptionName, Examples>> = {
         seen(
           [
             done,
-            call(200, { ok: false }, { readWriteSet: readWriteSetOf('w db/trace'), ignores: () => true }),
+            call(200, { ok: false }, { readWriteSet: readWriteSetOf('w db/trace'), ignore: ['db/trace'] }),
           ],
           counted(1),
         ),

@@ -62,7 +62,7 @@ export class Clients {
   /** @throws TypeError if the system has no clients of the kind that the workload needs */
   constructor(run: DriverContext) {
     this.run = run;
-    this.interruptions = new Interruptions(run.world, run.faults);
+    this.interruptions = new Interruptions(run);
     this.hasSetUp = run.workload.setUp !== undefined;
     this.context = this.#createContext();
     this.generators = new Generators(run.workload, this.context);

@@ -2,11 +2,16 @@
  * Interrupts an operation after one of its accesses (an SQL statement, a Redis command, a file operation or an outgoing call). It either
  * holds the result back so that other operations can overtake this one, or injects a fault, such as a crash of the program.
  */
+
+import { withinOutage } from '../../scenario/assumptions.ts';
 import { callFaults, type Interruption } from '../../scenario/interruption.ts';
 import type { Faults } from '../../world/faults/faults.ts';
+import { minorityOf } from '../../world/faults/permissions.ts';
 import type { Access, PendingResult } from '../../world/programs/accesses.ts';
 import { changedBy, intersect, publishes } from '../../world/programs/read-write-sets.ts';
+import type { Fault } from '../../world/spec.ts';
 import type { World } from '../../world/world.ts';
+import type { Run } from '../build.ts';
 
 /**
  * The label of the kills that interruptions cause. The plan of a run omits these faults, because replaying its operations causes them
@@ -51,6 +56,7 @@ export class Interruptions {
   expectsAnother = false;
   readonly #world: World;
   readonly #faults: Faults;
+  readonly #scenario: Run['scenario'];
   readonly #readWriteSets = new Map<string, Access[]>();
   readonly #running = new Map<string, Running>();
   /** The functions that let the held results go. */
@@ -67,7 +73,8 @@ export class Interruptions {
    */
   #unseen: readonly string[] = [];
 
-  constructor(world: World, faults: Faults) {
+  constructor({ world, faults, scenario }: Pick<Run, 'world' | 'faults' | 'scenario'>) {
+    this.#scenario = scenario;
     this.#world = world;
     this.#faults = faults;
     world.programs.disturbances.isScripted = this.#injectsIntoCall.bind(this);
@@ -89,6 +96,15 @@ export class Interruptions {
       { kind: 'kill', targets: [host], storage },
       { label: interruptionLabel, forUs: restartUs },
     );
+  }
+
+  /** Starts a longer fault in the middle of some work. It ends sooner, or spares its target, if the system's assumptions demand that. */
+  start(fault: Fault, forUs: number): void {
+    this.#faults.start(fault, {
+      label: interruptionLabel,
+      forUs: withinOutage(forUs, this.#scenario),
+      ...(this.#scenario.assumes?.majorityUp && { downMax: minorityOf(this.#world.servers) }),
+    });
   }
 
   /** The fault that has hit an operation. */
@@ -245,7 +261,9 @@ export class Interruptions {
     }
     const letGo = result.hold?.();
     if (by === 'others' || by === 'delay') {
-      world.at(world.nowUs + (by === 'delay' ? delayUs : workerHeldUs), () => letGo?.());
+      world.at(world.nowUs + (by === 'delay' ? withinOutage(delayUs, this.#scenario) : workerHeldUs), () =>
+        letGo?.(),
+      );
       return;
     }
     const kill = () => {

@@ -3,6 +3,7 @@
 import { type Catalogue, isBuiltIn } from '../../scenario/catalogue/catalogue.ts';
 import { type SystemKind, systemKindOf } from '../../scenario/kind.ts';
 import type { Scenario } from '../../scenario/scenario.ts';
+import type { Outcome } from '../outcome.ts';
 import type { Calibration } from './calibration.ts';
 import type { Census } from './census.ts';
 import type { Endings } from './endings.ts';
@@ -22,10 +23,18 @@ export interface Profile {
   readonly endings?: Endings;
   /** When its first write succeeds with the seed that a saved failure pins. `readyUs` is undefined if it never does. */
   readonly readiness?: { readonly readyUs: number | undefined };
+  /** What the scenario's search method has learnt about it, if that method takes a survey. */
+  readonly survey?: Survey;
 }
 
+export type Survey =
+  /** Only the method knows what its facts mean. */
+  | { readonly type: 'whole'; readonly facts: object }
+  /** The system cannot be simulated, or the sweep was stopped. A seed that needs the survey has this outcome. */
+  | { readonly type: 'unfinished'; readonly outcome: Outcome };
+
 /** The parts that take runs to measure. Each may build on those before it. */
-export const profileParts = ['readiness', 'calibration', 'census', 'endings'] as const;
+export const profileParts = ['readiness', 'calibration', 'census', 'endings', 'survey'] as const;
 
 export type ProfilePart = (typeof profileParts)[number];
 

@@ -1,4 +1,4 @@
-/** Measures a system in runs that no check judges. Their seeds are fixed, so the result depends on nothing but the scenario and its programs. */
+/** Measures a system in runs of its own. Their seeds are fixed, so the result depends on nothing but the scenario and its programs. */
 
 import type { Pump } from '../../kernel/loop.ts';
 import { guardHooksOf } from '../../run/judging/guard-reports.ts';
@@ -19,6 +19,7 @@ import type { Catalogue } from '../../scenario/catalogue/catalogue.ts';
 import { systemKindOf } from '../../scenario/kind.ts';
 import { withFixedLinux } from '../../scenario/linux.ts';
 import type { Scenario } from '../../scenario/scenario.ts';
+import { methodOf } from '../method.ts';
 import { pinnedBaseOf } from '../readiness.ts';
 import { censusOf } from '../strategies/single-faults/strategy.ts';
 import { studySystem } from './study.ts';
@@ -44,7 +45,7 @@ export async function measureSystem(
       .observed;
   let profile = known ?? unmeasuredProfile(scenario, catalogue);
   for (const part of missingParts(profile, parts))
-    profile = { ...profile, ...(await procedures[part]({ scenario, profile, catalogue, pump, run })) };
+    profile = { ...profile, ...(await procedures[part]({ scenario, profile, catalogue, pump, hooks, run })) };
   return profile;
 }
 
@@ -54,6 +55,7 @@ interface Laboratory {
   readonly profile: Profile;
   readonly catalogue: Catalogue;
   readonly pump: Pump;
+  readonly hooks: Omit<RunHooks, 'observer'>;
   /** Resolves with what the observer has seen. */
   run(scenario: Scenario, seed: Seed, observer?: SingleRunOptions['observer']): Promise<unknown>;
 }
@@ -105,6 +107,11 @@ const procedures: Record<ProfilePart, (laboratory: Laboratory) => Promise<Partia
       endings[place] = { [option]: first.filter((each) => second.includes(each)).join(', ') || 'nothing' };
     }
     return { endings };
+  },
+
+  async survey({ scenario, catalogue, pump, hooks }) {
+    const { surveying } = methodOf({ scenario, catalogue });
+    return { survey: await surveying!.take({ catalogue, pump, options: hooks }) };
   },
 };
 

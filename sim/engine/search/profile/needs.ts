@@ -1,18 +1,14 @@
 /** Which parts of a profile a seed needs, so that a sweep pays for no others. */
 
-import type { RunControls, RunHooks } from '../../run/options.ts';
 import { learnersOf } from '../../run/profile/endings.ts';
 import { type ProfilePart, profileParts } from '../../run/profile/profile.ts';
 import { usesCalibration } from '../../run/settings/draw.ts';
 import type { Catalogue } from '../../scenario/catalogue/catalogue.ts';
 import { systemKindOf } from '../../scenario/kind.ts';
 import type { Scenario } from '../../scenario/scenario.ts';
-import { methodOf } from '../method.ts';
+import { methodOf, type NeedOptions } from '../method.ts';
 import { parseSeed } from '../seed.ts';
 import { isTimedFromReady } from '../timings.ts';
-
-/** The options of a run that decide what it needs. */
-export type NeedOptions = Pick<RunControls, 'isTrial'> & Pick<RunHooks, 'driver'>;
 
 export function partsFor(
   scenario: Scenario,
@@ -20,10 +16,10 @@ export function partsFor(
   catalogue: Catalogue,
   options: NeedOptions = {},
 ): ProfilePart[] {
-  const seed = parseSeed(text);
+  const [seed, method] = [parseSeed(text), methodOf({ scenario, catalogue })];
   // A trial, a driver in control and a share of a method's work each set their own pace.
-  const isOrdinary =
-    !options.isTrial && !options.driver?.controlsRun && !methodOf({ scenario, catalogue }).isShare(text);
+  const isDirected = options.isTrial || options.driver?.controlsRun;
+  const isOrdinary = !isDirected && !method.isShare(text);
   const calibration =
     isOrdinary && (usesCalibration(scenario, seed, options) || systemKindOf(scenario).hasUnknownReplicas);
   const isNeeded: Record<ProfilePart, boolean> = {
@@ -31,6 +27,7 @@ export function partsFor(
     calibration,
     census: calibration && seed.strategy.needsCensus === true,
     endings: isOrdinary && learnersOf(scenario, catalogue).length > 0,
+    survey: !isDirected && method.surveying?.isNeededBy(text, options) === true,
   };
   return profileParts.filter((part) => isNeeded[part]);
 }

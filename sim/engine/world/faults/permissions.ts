@@ -12,28 +12,34 @@ import { injectorOf } from './injectors.ts';
 import { storageChoices } from './kill.ts';
 import type { LeaderGuess } from './leader.ts';
 
+/** A nemesis without its timing. */
+export type PermittedSpec = Omit<NemesisSpec, 'every' | 'lasts'>;
+
 /** Targets that are several servers, whichever they are. */
 const groups: readonly Targets[] = ['minority', 'majority', 'all'];
 export const anyServer: readonly Targets[] = ['one', 'ring', ...groups];
 
 /** Whether a nemesis has faults of this kind, and does not restrict them to other variants. */
-export function allowsFault({ faults }: NemesisSpec, kind: FaultKind, variant?: string): boolean {
+export function allowsFault({ faults }: PermittedSpec, kind: FaultKind, variant?: string): boolean {
   const allowed = faults.find((entry) => entry.kind === kind);
   return allowed !== undefined && (variant === undefined || (allowed.variants?.includes(variant) ?? true));
 }
 
-export const clockLimitsOf = ({ faults }: NemesisSpec): Pick<NemesisKind, 'offsetUsMax' | 'driftPpmMax'> =>
+export const clockLimitsOf = ({ faults }: PermittedSpec): Pick<NemesisKind, 'offsetUsMax' | 'driftPpmMax'> =>
   faults.find(({ kind }) => kind === 'clock') ?? {};
+
+/** The most servers that can be down while a majority is up. */
+export const minorityOf = ({ length }: World['servers']): number => Math.floor((length - 1) / 2);
 
 const clamped = (error: number, limit = Infinity): number => Math.max(-limit, Math.min(error, limit));
 
 export class Permissions {
-  readonly #spec: NemesisSpec;
+  readonly #spec: PermittedSpec;
   readonly #world: World;
-  readonly #leader: LeaderGuess;
+  readonly #leader: Pick<LeaderGuess, 'among'>;
 
   /** @param spec all of its kinds are allowed, even those of weight 0, which the nemesis never picks by itself */
-  constructor(spec: NemesisSpec, world: World, leader: LeaderGuess) {
+  constructor(spec: PermittedSpec, world: World, leader: Pick<LeaderGuess, 'among'>) {
     this.#spec = spec;
     this.#world = world;
     this.#leader = leader;
@@ -170,9 +176,9 @@ export class Permissions {
 
   /** The most servers that may be down at once; undefined if there is no limit. */
   get downMax(): number | undefined {
-    const { length } = this.#world.servers;
-    if (this.#spec.down === 'minority') return Math.floor((length - 1) / 2);
+    const { servers } = this.#world;
+    if (this.#spec.down === 'minority') return minorityOf(servers);
     // Any limit keeps a fault from hitting a server that is down already, which would prolong its outage.
-    return this.#spec.outageUsMax === undefined ? undefined : length;
+    return this.#spec.outageUsMax === undefined ? undefined : servers.length;
   }
 }

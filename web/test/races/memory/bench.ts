@@ -54,7 +54,7 @@ export class MemoryBench extends Bench {
     [this.#seed, this.#world, this.#isHeld] = [seed, world, options.holdBoot !== undefined];
     // The race finder only uses the few parts of a run that the world in memory has, too.
     this.run = { world, scenario, faults } as never;
-    this.interruptions = new Interruptions(world as never, faults as never);
+    this.interruptions = new Interruptions(this.run);
     this.#clients = new MemoryClients(world, this.interruptions, system);
     options.holdBoot?.(this.run);
     this.#activity = new ActivityWatcher(this.run, (us) => this.sleep(us));
@@ -74,7 +74,7 @@ export class MemoryBench extends Bench {
     const world = this.#world;
     if (!this.#isHeld) {
       // The replicas of an ordinary run do not start at the same instant.
-      for (const machine of world.serverMachines) {
+      for (const machine of world.programMachines) {
         machine.boot();
         do await world.sleep(10_000);
         while (machine.listened.length === 0);

@@ -10,7 +10,6 @@ import { planRequests, stepsOf } from '../../../../sim/http/requests/plan.ts';
 import { find } from '../../../../sim/http/responses/captures.ts';
 import { classify } from '../../../../sim/http/responses/classify.ts';
 import type { ClientMove } from '../../../races/experiment.ts';
-import { isIgnored } from '../../../races/judge/result.ts';
 import { sourceOf, valuesOf } from '../../../races/moves.ts';
 import type { Call } from '../../../races/observation.ts';
 import type { TestedSystem } from '../../../races/system.ts';
@@ -104,7 +103,7 @@ export class MemoryClients {
       operation,
       readWriteSet: this.#interruptions.readWriteSetOf(label),
       isRead,
-      ignores: (place) => isIgnored(place, this.#system.ignore),
+      ignore: this.#system.ignore,
       ...(servedBy !== undefined && { servedBy, isInstant }),
       route: { name: `${method} ${template.url.slice(this.#plan.target.length)}` },
       idempotence: method === 'PUT' ? 'replaces' : method === 'DELETE' ? 'removes' : undefined,
@@ -138,7 +137,7 @@ export class MemoryClients {
   ): Promise<Exchanged> {
     const world = this.#world;
     const { client, values, f, label, title, replica } = request;
-    const { serverMachines: machines, programs } = world;
+    const { programMachines: machines, programs } = world;
     const machine = world.machine(replica) ?? machines[(Number(client.slice(1)) - 1) % machines.length]!;
     const incoming = { client, values, cookie: this.cookies.get(client), hasHungUp: false };
     return new Promise((resolve) => {

@@ -13,11 +13,11 @@ import { parseSeed } from '../../../../sim/engine/search/seed.ts';
 import { clientOn } from '../../../../sim/http/client/on-machine.ts';
 import { withPlugins } from '../../../../test/load.ts';
 import { raceMethodOf } from '../../../races/method.ts';
-import type { WebControls, WebHooks } from '../../../races/options.ts';
+import type { WebControls } from '../../../races/options.ts';
 import { totalOf } from '../../../races/outcomes.ts';
 import { withPremiseOf } from '../../../races/premise.ts';
 import { raceCoveragesOf, resultsOf } from '../../../races/results.ts';
-import { runExperiments, testedSystem, withOneAtATime } from '../../../races/run.ts';
+import { runExperiments, takeSurvey, testedSystem, withOneAtATime } from '../../../races/run.ts';
 import type { TestedSystem } from '../../../races/system.ts';
 import { steadyScenario } from '../../../races/system.ts';
 import { unprovenByExperiments } from '../../../races/unproven.ts';
@@ -36,6 +36,7 @@ export interface Setting {
   /** The faults of each mock. */
   readonly mocks?: Readonly<Record<string, object>>;
   readonly nemesis?: object;
+  readonly assumes?: object;
   readonly warnings?: 'fail';
   readonly [key: string]: unknown;
 }
@@ -43,7 +44,7 @@ export interface Setting {
 /** No world of the engine runs, so nothing else of a pump is used. */
 const pump = { nowMs: () => 0, heartbeat: {} } as Pump;
 
-function written({ count = 1, hasServers, mocks = {}, nemesis, warnings, ...workload }: Setting) {
+function written({ count = 1, hasServers, mocks = {}, nemesis, assumes, warnings, ...workload }: Setting) {
   const others = Object.entries(mocks).map(([name, faults]) => [name, { routes: { 'POST /': {} }, faults }]);
   return {
     schema: 1,
@@ -55,6 +56,7 @@ function written({ count = 1, hasServers, mocks = {}, nemesis, warnings, ...work
     },
     workload: { model: 'self', target: 'http://api', ...workload },
     ...(nemesis && { nemesis }),
+    ...(assumes && { assumes }),
     ...(warnings && { warnings }),
   };
 }
@@ -81,6 +83,16 @@ const benchFor =
   (...given) =>
     new MemoryBench(service, ...given);
 
+/** Takes the survey once it is asked for, and hands out copies of it, as a sweep does to its workers. */
+function runnerFor(scenario: Scenario, surveyor: Parameters<typeof takeSurvey>[1]) {
+  let taken: ReturnType<typeof takeSurvey> | undefined;
+  const survey = async () => {
+    taken ??= takeSurvey(scenario, surveyor);
+    return structuredClone(await taken);
+  };
+  return { ...surveyor, survey };
+}
+
 /** The system for a lab or a search that a test directs itself. */
 export function systemOf(service: Service, setting: Setting): TestedSystem {
   const { scenario, catalogue } = parsed(written(setting));
@@ -96,16 +108,13 @@ export async function sweepOf(service: Service, setting: Setting, controls: WebC
   const { scenario, catalogue } = parsed(written(setting));
   const options = {
     openBench: benchFor(service),
-    methodCache: new WeakMap(),
     stopsAtDamage: true,
     ...controls,
   };
+  const runner = runnerFor(scenario, { catalogue, pump, options });
   const outcomes: Outcome[] = [];
   const isDamaged = ({ violations }: Outcome) => violations[0]?.cause?.severity === 'data';
-  do
-    outcomes.push(
-      await runExperiments(scenario, parseSeed(`${outcomes.length + 1}`), { catalogue, pump, options })!,
-    );
+  do outcomes.push(await runExperiments(scenario, parseSeed(`${outcomes.length + 1}`), runner)!);
   while (
     outcomes.length < raceCoveragesOf(outcomes)[0]!.parts &&
     !(options.stopsAtDamage && outcomes.some(isDamaged))
@@ -159,9 +168,11 @@ export function randomRunOf(
   } as unknown as Run;
   return raceMethodOf(scenario)!.run({
     seed: parseSeed('1+random'),
-    catalogue,
-    pump: pumpUntil(stopsAt, onActivity).stopping,
-    options: { openBench: benchFor(service) } as WebHooks,
+    ...runnerFor(scenario, {
+      catalogue,
+      pump: pumpUntil(stopsAt, onActivity).stopping,
+      options: { openBench: benchFor(service) },
+    }),
     async runWorld(watch) {
       watch?.(run);
       return totalOf('1+random', []);
@@ -180,7 +191,11 @@ export async function seedOf(
   const { scenario, catalogue } = parsed(written(setting));
   const { activities, stopping } = pumpUntil(stopsAt);
   const options = { openBench: benchFor(service), ...controls };
-  const outcome = await runExperiments(scenario, parseSeed(seed), { catalogue, pump: stopping, options })!;
+  const outcome = await runExperiments(
+    scenario,
+    parseSeed(seed),
+    runnerFor(scenario, { catalogue, pump: stopping, options }),
+  )!;
   return { outcome, activities, scenario, catalogue };
 }
 
@@ -191,7 +206,11 @@ export async function regressionVerdictOf(saved: Scenario, service: Service, set
   const options = { openBench: benchFor(service) };
   const outcomes: Outcome[] = [];
   for (const seed of [saved.seeds[0]!, `${saved.seeds[0]}+timing`]) {
-    const outcome = await runExperiments(scenario, parseSeed(seed), { catalogue, pump, options })!;
+    const outcome = await runExperiments(
+      scenario,
+      parseSeed(seed),
+      runnerFor(scenario, { catalogue, pump, options }),
+    )!;
     if (outcome.verdict !== 'passed')
       return outcomes.length === 0 ? outcome.verdict : `${outcome.verdict} in another schedule`;
     outcomes.push(await withOneAtATime(outcome, scenario, { catalogue, pump, options }));

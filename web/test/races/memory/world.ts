@@ -239,9 +239,11 @@ export class MemoryWorld {
   readonly loop = { event: 0 };
   boots = 0;
   readonly stores = new Stores(() => this.nowUs);
-  /** The machines that run programs. */
+  /** The machines of programs and of stores. The latter never boot, since the world keeps their data. */
   readonly serverMachines: readonly MemoryMachine[];
   readonly machines: readonly { readonly id: string; readonly entry: string }[];
+  readonly programMachines: readonly MemoryMachine[];
+  readonly servers: readonly string[];
   readonly clientMachines = [];
   readonly programs = {
     accesses: new Accesses(),
@@ -264,14 +266,17 @@ export class MemoryWorld {
   /** Each program of the scenario runs the service. */
   constructor({ machines }: Scenario, service: Service, seed: string) {
     this.#seed = seed;
-    this.machines = Object.entries(machines).flatMap(([entry, spec]) =>
+    const named = Object.entries(machines).flatMap(([entry, spec]) =>
       spec.kind === 'program' && spec.count > 1
         ? Array.from({ length: spec.count }, (_, at) => ({ id: `${entry}${at + 1}`, entry }))
         : [{ id: entry, entry }],
     );
-    this.serverMachines = this.machines.flatMap(({ id, entry }, index) =>
-      machines[entry]!.kind === 'program' ? new MemoryMachine(this, service, id, entry, index) : [],
+    this.serverMachines = named.flatMap(({ id, entry }, index) =>
+      machines[entry]!.kind !== 'mock' ? new MemoryMachine(this, service, id, entry, index) : [],
     );
+    this.programMachines = this.serverMachines.filter(({ entry }) => machines[entry]!.kind === 'program');
+    this.servers = this.serverMachines.map(({ id }) => id);
+    this.machines = named.map((machine) => this.machine(machine.id) ?? machine);
   }
 
   machine(id: string): MemoryMachine {

@@ -1,7 +1,8 @@
 /** Whole searches for end states, on a service in memory whose worker charges a bank. */
 
-import { describe, expect, test, vi } from 'vitest';
+import { describe, expect, onTestFinished, test, vi } from 'vitest';
 import type { Result } from '../../../../reports/result.ts';
+import { Interruptions } from '../../../../sim/engine/run/drivers/interruptions.ts';
 import { build } from '../../../../sim/engine/search/nemesis/faults.ts';
 import { addFault } from '../../../../test/engine/search/nemesis/added-fault.ts';
 import { passes } from '../../../end-states.ts';
@@ -535,11 +536,39 @@ describe('a counter that a crash leaves higher', () => {
 });
 
 test('a new row of the shared table of faults hits callees, unless the scenario rules it out', async () => {
-  // The servers of a service in memory are no machines, so this stands in for a fault of theirs.
-  const hiccup = vi.fn(() => build.kill(['api'], 'keep'));
-  addFault(hiccup);
+  // The stores of a service in memory cannot fail, so a fault of the program stands in for one of theirs.
+  addFault(() => build.kill(['api'], 'keep'));
+  const injected = vi.spyOn(Interruptions.prototype, 'start');
+  onTestFinished(() => injected.mockRestore());
+  const hasHit = () => injected.mock.calls.some(([, forUs]) => forUs === 1234);
   await sweepOf(leasing(1), crashing);
-  expect(hiccup).not.toHaveBeenCalled();
+  expect(hasHit()).toBe(false);
   await sweepOf(leasing(1), settingWith(['kill', 'pause']));
-  expect(hiccup).toHaveBeenCalled();
+  expect(hasHit()).toBe(true);
+});
+
+describe('a worker that charges again if the reply takes ten seconds', () => {
+  const impatient: Service = (context) =>
+    shop(function* (status) {
+      if (status !== 'new') return;
+      const fromMs = context.nowMs();
+      yield* increment('db/charge', 10);
+      if (context.nowMs() - fromMs > 10_000) yield* increment('db/charge', 10);
+      yield* write('db/order', 'paid');
+    })(context);
+  const verdictWith = async (setting: Partial<Setting>) =>
+    (await sweepOf(impatient, { ...settingWith(['pause']), ...setting })).verdict;
+
+  test('fails', async () => expect(await verdictWith({})).toBe('failed'));
+
+  test('passes if it may assume that no fault lasts so long', async () =>
+    expect(await verdictWith({ assumes: { maxOutage: '5s' } })).toBe('passed'));
+
+  test('fails if the scenario breaks that assumption on purpose', async () => {
+    const nemesis = { faults: ['pause'], lasts: '20s' };
+    expect(await verdictWith({ assumes: { maxOutage: '5s' }, nemesis })).toBe('failed');
+  });
+
+  test('passes if faults only hit the machines of another program', async () =>
+    expect(await verdictWith({ nemesis: { faults: ['pause'], targets: ['cache'] } })).toBe('passed'));
 });
