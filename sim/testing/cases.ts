@@ -43,7 +43,7 @@ export interface Cases<Case, Run extends FinishedSeed> {
   examinerOf(runs: readonly Run[]): Examiner;
 }
 
-export interface CasePlan<Case, Run> {
+export interface WantedCases<Case, Run> {
   readonly saved: readonly Case[];
   readonly seeds: readonly string[];
   /** These run for as long as the test lacks evidence. */
@@ -59,12 +59,12 @@ export const furtherSeedsMax = 100;
 /** Stops at the first failure that is neither accepted nor a warning. */
 export async function runCases<Case, Run extends FinishedSeed>(
   cases: Cases<Case, Run>,
-  plan: CasePlan<Case, Run>,
+  wanted: WantedCases<Case, Run>,
 ): Promise<{ readonly result: Result; readonly runs: readonly Run[] }> {
   const { searched, judged, findings, nondeterministic } = await conclude(
-    await searchCases(cases, plan, true),
-    { acceptedFindings: plan.acceptedFindings, skipsExpected: true },
-    () => searchCases(cases, plan, false),
+    await searchCases(cases, wanted, true),
+    { acceptedFindings: wanted.acceptedFindings, skipsExpected: true },
+    () => searchCases(cases, wanted, false),
   );
   const { runs } = searched;
   const { name, file, scenario, catalogue } = cases.subjectOf(runs.at(-1));
@@ -85,7 +85,7 @@ export async function runCases<Case, Run extends FinishedSeed>(
 
 async function searchCases<Case, Run extends FinishedSeed>(
   cases: Cases<Case, Run>,
-  { saved, seeds, forEvidence = [], earlier = [], acceptedFindings }: CasePlan<Case, Run>,
+  { saved, seeds, forEvidence = [], earlier = [], acceptedFindings }: WantedCases<Case, Run>,
   bail: boolean,
 ): Promise<Searched & { readonly runs: readonly Run[] }> {
   const tried: Run[] = [];

@@ -29,7 +29,7 @@ import { loadAcceptedFindings } from '../sweep/load/accepted-findings.ts';
 import type { Loaded } from '../sweep/load/load.ts';
 import { type ExamineOptions, seedCommand } from '../sweep/runner/examine.ts';
 import { callingThread } from '../sweep/runner/perform.ts';
-import { type RunnerPlan, runScenarios } from '../sweep/runner/scenarios.ts';
+import { type RunnerOrders, runScenarios } from '../sweep/runner/scenarios.ts';
 import { type JobRunner, WorkerPool } from '../sweep/runner/worker-pool.ts';
 import { identifyTest, showTrace, testCommand } from './commands.ts';
 import { warnOnce } from './exits.ts';
@@ -172,7 +172,7 @@ export class TestReport {
     [this.#kind, this.#acceptedFindings] = [kind, acceptedFindings];
   }
 
-  examination(pool: JobRunner): ExamineOptions & Pick<RunnerPlan, 'listener'> {
+  examination(pool: JobRunner): ExamineOptions & Pick<RunnerOrders, 'listener'> {
     const [{ name, isInMemory, catalogue }, { signal, shrink }] = [this.loaded, this.#options];
     return {
       pool,

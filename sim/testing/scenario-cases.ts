@@ -334,5 +334,5 @@ export class ScenarioCases implements Cases<SavedFailure<Scenario>, ScenarioRun>
 /** Whether no single seed can judge a scenario. It then gets a whole sweep. */
 function choosesOwnSeeds(loaded: Loaded): boolean {
   const { expect, regression } = loaded.scenario;
-  return expect.verdict === 'failed' || regression !== undefined || methodOf(loaded).plan !== undefined;
+  return expect.verdict === 'failed' || regression !== undefined || methodOf(loaded).chooser !== undefined;
 }

@@ -11,7 +11,7 @@ import { undisturbedHistoryOf } from './odd-answers.ts';
 import { isUnfinished } from './progress.ts';
 import { previewSeed } from './results.ts';
 import { runExperiments, takeSurvey, withOddAnswers, withOneAtATime } from './run.ts';
-import { AgendaPlan, hasAgenda, isExperiment, isJudgedSerially, isPartOfAgenda } from './sweep.ts';
+import { AgendaSeeds, hasAgenda, isExperiment, isJudgedSerially, isPartOfAgenda } from './sweep.ts';
 import { unprovenByExperiments } from './unproven.ts';
 import { hasRecoverySeed, isRecoverySeed, recoverySeed } from './without-model.ts';
 
@@ -46,7 +46,7 @@ export function raceMethodOf(scenario: Scenario): SearchMethod | undefined {
     unproven: (outcomes) => unprovenByExperiments(scenario, outcomes),
     isUnfinished,
     ...(lacksModel && scenario.expect.verdict === 'passed' && { ownSeeds: [recoverySeed] }),
-    ...(hasAgenda(scenario) && { plan: new AgendaPlan(scenario) }),
+    ...(hasAgenda(scenario) && { chooser: new AgendaSeeds(scenario) }),
   };
 }
 

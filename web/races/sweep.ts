@@ -4,7 +4,7 @@ import { propertiesOf } from '../../sim/check/plain.ts';
 import { causeOf } from '../../sim/engine/run/judging/causes.ts';
 import type { Outcome } from '../../sim/engine/run/outcome.ts';
 import { withoutMachineFaults } from '../../sim/engine/scenario/machines/spec.ts';
-import type { AskedSeeds, SeedBatch, StoppingRules, SweepPlan } from '../../sim/engine/search/method.ts';
+import type { AskedSeeds, SeedBatch, StoppingRules, SeedChooser } from '../../sim/engine/search/method.ts';
 import { serialEquivalenceCheck } from '../evidence.ts';
 import { previewSeed, raceCoveragesOf, resultsOf } from './results.ts';
 import type { WebScenario } from './scenario.ts';
@@ -53,7 +53,7 @@ export const isExperiment = (scenario: WebScenario): boolean =>
 /** If the first finding is milder than damaged data, a sweep that would stop there runs this many more parts to look for damage. */
 const partsAfterMildFinding = 3;
 
-export class AgendaPlan implements SweepPlan {
+export class AgendaSeeds implements SeedChooser {
   readonly #scenario: WebScenario;
 
   constructor(scenario: WebScenario) {

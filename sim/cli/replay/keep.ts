@@ -29,7 +29,7 @@ import { borrowedOrNew } from '../../sweep/runner/worker-pool.ts';
 import { jobCount, quoted, seedChoice, shellWord } from '../arguments.ts';
 import type { Command, CommandContext, ParsedArgs } from '../command.ts';
 import { type ExitCode, exitCodes } from '../exit.ts';
-import { type CommandPlan, sweeps } from '../run/sweeps.ts';
+import { type CommandOrders, sweeps } from '../run/sweeps.ts';
 import { checkSeed } from '../seed.ts';
 import { loadScenarios } from '../targets.ts';
 import { whileDoing } from '../terminal/progress.ts';
@@ -280,7 +280,7 @@ async function sweepFor(
   context: CommandContext,
 ): Promise<Found[]> {
   const scenarios = await loadScenarios(context.plugins, named);
-  const plan: CommandPlan = {
+  const orders: CommandOrders = {
     shrink: { what: 'unexpected', budget: shrinkCostDefault() },
     asked: { seeds: seedChoice(undefined, undefined) },
     hasSeeds: false,
@@ -292,7 +292,7 @@ async function sweepFor(
   };
   await using pool = borrowedOrNew(context.pool);
   const findings: Found[] = [];
-  for await (const { loaded, result } of sweeps(scenarios, plan, context, { pool })) {
+  for await (const { loaded, result } of sweeps(scenarios, orders, context, { pool })) {
     findings.push(...findingsIn(loaded, result));
     if (!['passed', 'found', 'failed'].includes(statusOf(result)) && !context.signal.aborted)
       context.terminal.say(

@@ -31,7 +31,7 @@ import { whileLoading } from '../terminal/progress.ts';
 import { parseShrinkCost, shrinkOptions } from '../terminal/shrinking.ts';
 import { absentFrom } from './accepted-findings.ts';
 import { dryRun } from './dry-run.ts';
-import { type CommandPlan, type SweepResources, sweeps } from './sweeps.ts';
+import { type CommandOrders, type SweepResources, sweeps } from './sweeps.ts';
 
 const seedOptions: Command['options'] = {
   seed: { group: 'Seeds', value: 'S', about: 'Run only this seed', example: '42', conflicts: ['seeds'] },
@@ -111,7 +111,7 @@ function parseShrinking(given: ParsedArgs): Shrinking {
   return { what: all ? 'all' : none ? 'nothing' : 'unexpected', budget };
 }
 
-function buildPlan(given: ParsedArgs): CommandPlan {
+function ordersOf(given: ParsedArgs): CommandOrders {
   const shard = parseShard(given.text('shard'));
   const seeds = seedChoice(checkSeed(given.text('seed')), given.text('seeds'));
   const budgetMs = milliseconds('budget', given.text('budget'));
@@ -151,14 +151,14 @@ function changesMax(given: ParsedArgs): number | undefined {
 
 async function runCommand(given: ParsedArgs, commandContext: CommandContext): Promise<ExitCode> {
   const startMs = performance.now();
-  const plan = { ...buildPlan(given), acceptedFindings: await loadAcceptedFindings() };
+  const orders = { ...ordersOf(given), acceptedFindings: await loadAcceptedFindings() };
   if (given.flag('dry-run')) {
     // The printer is created only so that it rejects unknown reporters.
     new ResultPrinter(given, commandContext.terminal, []);
     return dryRun(given, commandContext);
   }
   let chosen: readonly Loaded[] = await whileLoading(commandContext.terminal, () =>
-    loadScenarios(commandContext.plugins, given.positional, plan),
+    loadScenarios(commandContext.plugins, given.positional, orders),
   );
   for (const plugin of commandContext.plugins) chosen = await plugin.adjust(chosen, given);
   const scenarios = [];
@@ -167,7 +167,7 @@ async function runCommand(given: ParsedArgs, commandContext: CommandContext): Pr
   const codes: ExitCode[] = [];
   const workers = new WorkerPool();
   const { pool = workers } = commandContext;
-  const queue = await openQueue(given.text('queue'), plan, commandContext);
+  const queue = await openQueue(given.text('queue'), orders, commandContext);
   const journal = await openJournal(output.jsonPath, commandContext);
   const context: SweepResources = {
     pool,
@@ -177,20 +177,20 @@ async function runCommand(given: ParsedArgs, commandContext: CommandContext): Pr
   const spentMs = hasPrograms ? performance.now() - startMs : 0;
   let isFinished = false;
   try {
-    for await (const { loaded, result } of sweeps(scenarios, { ...plan, spentMs }, commandContext, context)) {
+    for await (const { loaded, result } of sweeps(scenarios, { ...orders, spentMs }, commandContext, context)) {
       if (!commandContext.signal.aborted)
         await sayPrinted(loaded, result.sweep.outcomes, pool, commandContext.terminal);
       output.result(result, loaded);
       const status = statusOf(result);
       if (status === 'passed' || status === 'failed') warnOfGuesses(loaded, commandContext);
       codes.push(codeOf(status), ...codesOfErrors(result, commandContext));
-      if (plan.bail && status === 'failed') break;
+      if (orders.bail && status === 'failed') break;
     }
     const notRun = scenarios.length - output.results.length;
     await output.end({
       ...absentFrom(
         output.results,
-        plan.acceptedFindings,
+        orders.acceptedFindings,
         scenarios.map(({ catalogue }) => catalogue),
       ),
       ...(commandContext.signal.aborted && { interruption: { notRun } }),
@@ -207,7 +207,7 @@ async function runCommand(given: ParsedArgs, commandContext: CommandContext): Pr
 
 async function openQueue(
   text: string | undefined,
-  { coverage }: CommandPlan,
+  { coverage }: CommandOrders,
   { terminal }: CommandContext,
 ): Promise<(JobRunner & { close(): void }) | undefined> {
   if (text === undefined) return undefined;

@@ -12,7 +12,7 @@ import { fileTrouble } from '../../platform/usage-error.ts';
 import type { Loaded } from '../../sweep/load/load.ts';
 import { Deadline } from '../../sweep/runner/deadline.ts';
 import {
-  type RunnerPlan,
+  type RunnerOrders,
   runScenarios,
   type ScenarioListener,
   type Target,
@@ -24,7 +24,7 @@ import { scenarioWords, shrinkingLine } from '../terminal/shrinking.ts';
 import type { Terminal } from '../terminal/terminal.ts';
 
 /** What the command line asks for. */
-export interface CommandPlan extends Omit<RunnerPlan, keyof SweepResources> {
+export interface CommandOrders extends Omit<RunnerOrders, keyof SweepResources> {
   readonly asked: SeedRequest;
   readonly hasSeeds: boolean;
   /** The real time for sweeping and shrinking together. */
@@ -36,7 +36,7 @@ export interface CommandPlan extends Omit<RunnerPlan, keyof SweepResources> {
   readonly set: readonly string[];
 }
 
-export type SweepResources = Pick<RunnerPlan, 'pool' | 'around'>;
+export type SweepResources = Pick<RunnerOrders, 'pool' | 'around'>;
 
 /**
  * The default number of seeds for child processes, whose runs take real time. A single run may miss what its faults
@@ -46,7 +46,7 @@ const realTimeSeeds = 4;
 
 export async function* sweeps(
   scenarios: readonly Loaded[],
-  plan: CommandPlan,
+  orders: CommandOrders,
   { terminal, signal, effort = effortDefault }: CommandContext,
   context: SweepResources,
 ): AsyncGenerator<{ readonly loaded: Loaded; readonly result: Result }> {
@@ -57,20 +57,20 @@ export async function* sweeps(
   }
   const announcements = new Announcements(terminal);
   const targets = scenarios.map((loaded) => ({
-    ...createTarget(loaded, plan),
-    ...(scenarios.length === 1 && takesEffort(loaded, plan) && { effort }),
+    ...createTarget(loaded, orders),
+    ...(scenarios.length === 1 && takesEffort(loaded, orders) && { effort }),
   }));
   const deadline =
-    plan.totalMs === undefined ? undefined : new Deadline(Math.max(1, plan.totalMs - (plan.spentMs ?? 0)));
+    orders.totalMs === undefined ? undefined : new Deadline(Math.max(1, orders.totalMs - (orders.spentMs ?? 0)));
   const listener = {
     ...createListener(terminal, deadline),
-    ...(!plan.isThorough && {
+    ...(!orders.isThorough && {
       failed: announcements.failed.bind(announcements),
       savedSeedPassed: announcements.savedSeedPassed.bind(announcements),
       previewed: announcements.previewed.bind(announcements),
     }),
   };
-  const whole = { ...plan, ...context, signal, listener, deadline };
+  const whole = { ...orders, ...context, signal, listener, deadline };
   try {
     for await (const { loaded, result } of runScenarios(targets, whole)) {
       announcements.callOff(loaded);
@@ -81,19 +81,19 @@ export async function* sweeps(
   }
 }
 
-function createTarget(loaded: Loaded, plan: CommandPlan): Target {
-  const asked = requestFor(loaded, plan);
+function createTarget(loaded: Loaded, orders: CommandOrders): Target {
+  const asked = requestFor(loaded, orders);
   const seeds = seedsOf(asked.seeds, loaded.scenario, asked.shard);
   // Chosen seeds and shards must give the same result on every computer, whatever it has saved.
-  const triesSavedFailures = !plan.hasSeeds && asked.shard === undefined;
-  return { loaded, asked, seeds, hasDefaultSeeds: !plan.hasSeeds, triesSavedFailures };
+  const triesSavedFailures = !orders.hasSeeds && asked.shard === undefined;
+  return { loaded, asked, seeds, hasDefaultSeeds: !orders.hasSeeds, triesSavedFailures };
 }
 
 /** Shards must agree on their seeds without knowing each other's runs. */
-const takesEffort = ({ scenario, isRealTime }: Loaded, { hasSeeds, asked }: CommandPlan): boolean =>
+const takesEffort = ({ scenario, isRealTime }: Loaded, { hasSeeds, asked }: CommandOrders): boolean =>
   !hasSeeds && asked.shard === undefined && !isRealTime && gainsFromEffort(scenario);
 
-function requestFor(loaded: Loaded, { asked, hasSeeds, named }: CommandPlan): SeedRequest {
+function requestFor(loaded: Loaded, { asked, hasSeeds, named }: CommandOrders): SeedRequest {
   const { isRealTime, file } = loaded;
   const { regression } = loaded.scenario;
   // A regression test tries its own timings. The requested seeds only apply if the command names the test or its folder.

@@ -14,7 +14,7 @@ import type { SweepFacts } from './sweep-result.ts';
 import { hasTimings, timingSeeds } from './timings.ts';
 
 /** The seeds of a sweep, and when it stops. */
-export interface SeedPlan {
+export interface WantedSeeds {
   readonly seeds: readonly string[];
   /** Further seeds, which run only if none of `seeds` has failed, and only until one of them does. */
   readonly reserve?: readonly string[];
@@ -56,54 +56,54 @@ const batchSeeds = { min: 32, max: 4096, undivided: 100 };
 /** A batch has one seed for so many runs before it. */
 const runsPerBatchSeed = 8;
 
-/** Whether a sweep with this plan stops at an outcome. */
-export function endsSweep(scenario: Scenario, plan: Omit<SeedPlan, 'seeds'>, outcome: Outcome): boolean {
+/** Whether a sweep with these rules stops at an outcome. */
+export function endsSweep(scenario: Scenario, wanted: Omit<WantedSeeds, 'seeds'>, outcome: Outcome): boolean {
   if ([hasLostDatabase, hasBrokenClient, lacksMethod].some((has) => has(outcome.reasons))) return true;
   // Further timings of a regression test would each wait as long for a system that does not serve.
   if (scenario.regression && outcome.reasons.some(({ type }) => type === 'unanswered-probes')) return true;
-  if (plan.bail && (outcome.nondeterminismSource ?? outcome.unsupported) !== undefined) return true;
-  const stopsAtFailure = plan.bail === true || plan.untilFailure === true;
-  return stopsAtFailure && outcome.verdict === 'failed' && !isToleratedBy(scenario, plan, outcome);
+  if (wanted.bail && (outcome.nondeterminismSource ?? outcome.unsupported) !== undefined) return true;
+  const stopsAtFailure = wanted.bail === true || wanted.untilFailure === true;
+  return stopsAtFailure && outcome.verdict === 'failed' && !isToleratedBy(scenario, wanted, outcome);
 }
 
 /** The rules for the seeds of an effort. Even without `bail`, these stop at a run that is unsupported or not deterministic. */
-export const rulesOfEffort = <Plan extends Omit<SeedPlan, 'seeds'>>(plan: Plan): Plan =>
-  plan.bail ? plan : { ...plan, bail: true, isTolerated: () => true };
+export const rulesOfEffort = <Rules extends Omit<WantedSeeds, 'seeds'>>(wanted: Rules): Rules =>
+  wanted.bail ? wanted : { ...wanted, bail: true, isTolerated: () => true };
 
 export const isToleratedBy = (
   scenario: Scenario,
-  plan: Pick<SeedPlan, 'isTolerated'>,
+  wanted: Pick<WantedSeeds, 'isTolerated'>,
   outcome: Outcome,
-): boolean => plan.isTolerated?.(outcome) ?? hasOnlyWarnings(scenario, outcome);
+): boolean => wanted.isTolerated?.(outcome) ?? hasOnlyWarnings(scenario, outcome);
 
 /**
- * Yields the seeds of single faults, the plan's seeds, then those for evidence and for its effort, and then the reserve.
+ * Yields the seeds of single faults, the wanted ones, then those for evidence and for its effort, and then the reserve.
  * @param outcomes the caller appends those of each batch before it asks for the next one
  * @param branches adds branches of earlier runs to each batch
  */
 export function* batchesOf(
   searched: Searchable,
-  plan: SeedPlan,
+  wanted: WantedSeeds,
   outcomes: readonly Outcome[],
   branches?: Branches,
 ): Generator<SeedBatch> {
   const { scenario } = searched;
-  const bailing = { ...plan, bail: true };
-  const ofMethod = methodOf(searched).plan;
-  if (ofMethod !== undefined && plan.whole !== undefined)
-    return yield* ofMethod.batches(plan.whole, outcomes, {
-      stopsAt: (outcome) => endsSweep(scenario, plan, outcome),
-      mayBail: plan.bail === true,
-      takesAnyFailure: plan.untilFailure === true,
+  const bailing = { ...wanted, bail: true };
+  const ofMethod = methodOf(searched).chooser;
+  if (ofMethod !== undefined && wanted.whole !== undefined)
+    return yield* ofMethod.batches(wanted.whole, outcomes, {
+      stopsAt: (outcome) => endsSweep(scenario, wanted, outcome),
+      mayBail: wanted.bail === true,
+      takesAnyFailure: wanted.untilFailure === true,
     });
-  const batch = (seeds: readonly string[], rules = plan): SeedBatch => ({
+  const batch = (seeds: readonly string[], rules = wanted): SeedBatch => ({
     seeds,
     isLast: (outcome) => endsSweep(scenario, rules, outcome),
   });
   const batchSize = () =>
     Math.min(batchSeeds.max, Math.max(batchSeeds.min, Math.floor(outcomes.length / runsPerBatchSeed)));
   /** Runs all of these seeds, and branches in addition. */
-  function* withBranches(seeds: readonly string[], rules = plan): Generator<SeedBatch> {
+  function* withBranches(seeds: readonly string[], rules = wanted): Generator<SeedBatch> {
     if (branches === undefined || seeds.length <= batchSeeds.undivided) {
       if (seeds.length > 0) yield batch(seeds, rules);
       return;
@@ -126,28 +126,28 @@ export function* batchesOf(
     }
   }
   yield* untilNoneIsDue(
-    () => withSingleFaults(scenario, plan, outcomes).single,
+    () => withSingleFaults(scenario, wanted, outcomes).single,
     (seeds) => [batch(seeds)],
   );
-  yield* untilNoneIsDue(() => dueSeeds(searched, plan, outcomes), withBranches);
+  yield* untilNoneIsDue(() => dueSeeds(searched, wanted, outcomes), withBranches);
 
-  const forEvidence = [...(plan.forEvidence ?? [])];
+  const forEvidence = [...(wanted.forEvidence ?? [])];
   const areTolerated = () =>
-    outcomes.every((outcome) => outcome.verdict !== 'failed' || isToleratedBy(scenario, plan, outcome));
-  const lacks = plan.lacksEvidence ?? ((facts) => lacksEvidence(searched, outcomes, facts));
+    outcomes.every((outcome) => outcome.verdict !== 'failed' || isToleratedBy(scenario, wanted, outcome));
+  const lacks = wanted.lacksEvidence ?? ((facts) => lacksEvidence(searched, outcomes, facts));
   while (forEvidence.length > 0 && lacks({ areTolerated: areTolerated() }))
     yield batch(forEvidence.splice(0, evidenceSeeds));
 
-  const hasEnded = (rules: SeedPlan = bailing) =>
+  const hasEnded = (rules: WantedSeeds = bailing) =>
     outcomes.some((outcome) => endsSweep(scenario, rules, outcome));
-  const further = rulesOfEffort(plan);
+  const further = rulesOfEffort(wanted);
   // One failure must not hide another, so a sweep that has failed goes on, however little else its runs have shown.
   const isWorthGoingOn = () =>
-    areTolerated() ? maySearchOn(searched, outcomes) : plan.isExhaustive || !onlyRepeatsWrongData(outcomes);
-  while (plan.effort !== undefined) {
+    areTolerated() ? maySearchOn(searched, outcomes) : wanted.isExhaustive || !onlyRepeatsWrongData(outcomes);
+  while (wanted.effort !== undefined) {
     const isSearching = !hasEnded(further) && isWorthGoingOn();
-    const seeds = isSearching ? seedsForEffort(scenario, plan.effort, outcomes) : [];
-    plan.onEstimate?.(outcomes.length + seeds.length);
+    const seeds = isSearching ? seedsForEffort(scenario, wanted.effort, outcomes) : [];
+    wanted.onEstimate?.(outcomes.length + seeds.length);
     if (seeds.length === 0) break;
     // Branches count towards the effort, so they take the place of seeds.
     const size = Math.min(
@@ -160,8 +160,8 @@ export function* batchesOf(
 
   const tried = new Set<string>();
   while (outcomes.length > 0 && !hasEnded()) {
-    const timings = plan.triesTimings && hasTimings(scenario) ? timingSeeds(searched, outcomes) : [];
-    const reserve = [...new Set([...timings, ...(plan.reserve ?? [])])].filter((seed) => !tried.has(seed));
+    const timings = wanted.triesTimings && hasTimings(scenario) ? timingSeeds(searched, outcomes) : [];
+    const reserve = [...new Set([...timings, ...(wanted.reserve ?? [])])].filter((seed) => !tried.has(seed));
     if (reserve.length === 0) return;
     for (const seed of reserve) tried.add(seed);
     yield* withBranches(reserve, bailing);
@@ -182,12 +182,12 @@ function maySearchOn(searched: Searchable, outcomes: readonly Outcome[]): boolea
 /** The seeds that a sweep must run to be complete, as far as its outcomes tell. */
 export function dueSeeds(
   searched: Searchable,
-  { seeds, whole, effort }: Pick<SeedPlan, 'seeds' | 'whole' | 'effort'>,
+  { seeds, whole, effort }: Pick<WantedSeeds, 'seeds' | 'whole' | 'effort'>,
   outcomes: readonly Outcome[],
 ): readonly string[] {
-  const { plan, ownSeeds = [] } = methodOf(searched);
+  const { chooser, ownSeeds = [] } = methodOf(searched);
   if (whole === undefined) return seeds;
-  if (plan !== undefined) return plan.due(whole, outcomes);
+  if (chooser !== undefined) return chooser.due(whole, outcomes);
   const { single, others } = withSingleFaults(searched.scenario, { seeds, whole, effort }, outcomes);
   const first = [...single, ...((whole.shard?.index ?? 1) === 1 ? ownSeeds : [])];
   return first.length > 0 ? [...new Set([...first, ...others])] : seeds;

@@ -38,12 +38,12 @@ export interface SearchMethod {
   unproven(outcomes: readonly Outcome[]): SweepReason[];
   /** Whether a sweep has stopped at a point where its outcomes allow no pass, however much they have shown. */
   isUnfinished?(outcomes: readonly Outcome[]): boolean;
-  /** For a method without a `plan`: the seeds that a whole sweep runs before those that it was asked for. The first shard gets them. */
+  /** For a method without a `chooser`: the seeds that a whole sweep runs before those that it was asked for. The first shard gets them. */
   readonly ownSeeds?: readonly string[];
   /** For a method that must get to know a system before it can search it. */
   readonly surveying?: Surveying;
   /** Absent if a sweep simply runs the seeds that it was asked for. */
-  readonly plan?: SweepPlan;
+  readonly chooser?: SeedChooser;
 }
 
 /** How a method fills in the part `survey` of a profile. */
@@ -70,7 +70,7 @@ export interface SeedRun {
 }
 
 /** Chooses the seeds of a sweep from the outcomes so far. */
-export interface SweepPlan {
+export interface SeedChooser {
   /** Whether an outcome shows how many seeds the whole sweep has. */
   revealsSize(outcome: Outcome): boolean;
   /** Those that must run for the sweep to be complete. */

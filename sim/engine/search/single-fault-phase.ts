@@ -17,7 +17,7 @@ const effortFactor = 4;
 /** The first seeds run together, before anybody knows how many parts there are. A phase with fewer parts is repeated with other timings. */
 const seedsMin = 4;
 
-/** What a sweep was asked to run; see `SeedPlan`. */
+/** What a sweep was asked to run; see `WantedSeeds`. */
 interface Request {
   readonly seeds: readonly string[];
   readonly whole?: AskedSeeds | undefined;

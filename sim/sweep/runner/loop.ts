@@ -7,7 +7,7 @@
 
 import type { ReportedFinding } from '../../../reports/index.ts';
 import type { Difference, judgeSweep, Nondeterminism, Outcome } from '../../engine/index.ts';
-import { batchesOf, endsSweep, isToleratedBy, type SeedPlan } from '../../engine/search/batches.ts';
+import { batchesOf, endsSweep, isToleratedBy, type WantedSeeds } from '../../engine/search/batches.ts';
 import type { Branches } from '../../engine/search/branches.ts';
 import type { Searchable, SeedBatch } from '../../engine/search/method.ts';
 import type { SweepFacts } from '../../engine/search/sweep-result.ts';
@@ -40,7 +40,7 @@ export interface Venue<Case, Run extends FinishedSeed> {
 export async function search<Case, Run extends FinishedSeed>(
   searched: Searchable,
   venue: Venue<Case, Run>,
-  plan: SeedPlan,
+  wanted: WantedSeeds,
 ): Promise<readonly Run[]> {
   const failedAgain: Run[] = [];
   for (const saved of venue.saved) {
@@ -48,12 +48,12 @@ export async function search<Case, Run extends FinishedSeed>(
     if (run === undefined) break;
     if (run.outcome.verdict !== 'failed') continue;
     failedAgain.push(run);
-    if (endsSweep(searched.scenario, plan, run.outcome)) return failedAgain;
-    if (!isToleratedBy(searched.scenario, plan, run.outcome)) break;
+    if (endsSweep(searched.scenario, wanted, run.outcome)) return failedAgain;
+    if (!isToleratedBy(searched.scenario, wanted, run.outcome)) break;
   }
 
   const [runs, outcomes]: [Run[], Outcome[]] = [[], []];
-  for (const batch of batchesOf(searched, plan, outcomes, venue.branches)) {
+  for (const batch of batchesOf(searched, wanted, outcomes, venue.branches)) {
     const done = await venue.run(batch, outcomes);
     for (const run of done.runs) {
       runs.push(run);

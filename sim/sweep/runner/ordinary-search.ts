@@ -24,7 +24,7 @@ import {
 } from './attempts.ts';
 import { sweep } from './sweep.ts';
 
-export interface SearchPlan {
+export interface SearchExtent {
   /** How many seeds run at least. */
   readonly seeds: number;
   /** In events; see `effortDefault`. */
@@ -52,7 +52,7 @@ export interface OrdinarySearch {
  */
 export async function searchScenario(
   subject: NamedRun,
-  plan: SearchPlan,
+  extent: SearchExtent,
   options: AttemptOptions,
   onSeeds: (count: number) => void,
 ): Promise<OrdinarySearch | undefined> {
@@ -60,7 +60,7 @@ export async function searchScenario(
   if (loaded === undefined || loaded.scenario.regression !== undefined) return undefined;
   let count = 0;
   onSeeds(count);
-  const searching = searchSeeds(subject, expectingPass(loaded), plan, options, () => onSeeds(++count));
+  const searching = searchSeeds(subject, expectingPass(loaded), extent, options, () => onSeeds(++count));
   const search = await unlessInterrupted(searching, options);
   return search ?? { sighting: 'undecided', passed: 0, inconclusiveReasons: [{ type: 'interrupted' }] };
 }
@@ -81,7 +81,7 @@ const expectingPass = (loaded: Loaded): Loaded =>
 async function searchSeeds(
   subject: NamedRun,
   loaded: Loaded,
-  { seeds: count, effort, acceptedFindings }: SearchPlan,
+  { seeds: count, effort, acceptedFindings }: SearchExtent,
   options: AttemptOptions,
   onOutcome: () => void,
 ): Promise<OrdinarySearch> {
@@ -96,7 +96,7 @@ async function searchSeeds(
     signal,
     seeds,
     // The agenda of a search method knows no effort, and may take many minutes.
-    whole: methodOf(loaded).plan === undefined ? { seeds } : undefined,
+    whole: methodOf(loaded).chooser === undefined ? { seeds } : undefined,
     effort: gainsFromEffort(scenario) ? effort : undefined,
     branches: gainsFromBranches(scenario),
     untilFailure: true,

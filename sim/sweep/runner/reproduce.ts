@@ -39,7 +39,7 @@ import {
   type Timings,
   unlessInterrupted,
 } from './attempts.ts';
-import { type OrdinarySearch, type SearchPlan, searchScenario } from './ordinary-search.ts';
+import { type OrdinarySearch, type SearchExtent, searchScenario } from './ordinary-search.ts';
 import type { JobRunner } from './worker-pool.ts';
 
 export { envChangesSince, type NamedRun, runOnce };
@@ -81,7 +81,7 @@ export interface ReproduceOptions {
   /** Makes a new shrunk run. Returns undefined if that is not possible. */
   shrink(loaded: Loaded, outcome: Outcome): Promise<Shrunk | undefined>;
   /** With this, a failure that seems to be fixed is also looked for in the scenario in which it was found. */
-  readonly search?: SearchPlan | undefined;
+  readonly search?: SearchExtent | undefined;
   onProgress?(progress: ReplayProgress): void;
   readonly signal: AbortSignal;
   readonly pool: JobRunner;
@@ -204,9 +204,9 @@ async function searchFor(subject: NamedRun, options: ReproduceOptions): Promise<
   const seemsFixed =
     timings?.sighting === 'none' && [shrunk, original].every((run) => (run?.sighting ?? 'none') === 'none');
   // The one other timing of an experiment is a search of all its schedules.
-  const plan = seemsFixed && !methodOf(shortest.loaded).isMinimal ? options.search : undefined;
+  const extent = seemsFixed && !methodOf(shortest.loaded).isMinimal ? options.search : undefined;
   const onSeeds = (seeds: number) => options.onProgress?.({ run: 'search', seeds });
-  const ordinary = plan && (await searchScenario(subject, plan, options, onSeeds));
+  const ordinary = extent && (await searchScenario(subject, extent, options, onSeeds));
   return { shrunk, original, timings, ordinary };
 }
 

@@ -15,7 +15,7 @@ const seedsMax = 3;
 export async function savedSeedsOf(loaded: Loaded, from = '.'): Promise<string[]> {
   const { name, file, hash, scenario, isRealTime } = loaded;
   const isSearch = scenario.expect.verdict === 'passed' && scenario.regression === undefined;
-  if (!isSearch || isRealTime || methodOf(loaded).plan !== undefined) return [];
+  if (!isSearch || isRealTime || methodOf(loaded).chooser !== undefined) return [];
   const sample = join(from, failurePath(name, '0'));
   const [folder, prefix] = [dirname(sample), basename(sample).replace(/0\.json$/, '')];
   const saved: { seed: string; savedMs: number }[] = [];

@@ -1,4 +1,4 @@
-/** Takes scenarios through the loop over seeds, for `skerry run` and for tests: plans their seeds, shares a budget, and tells of the progress. */
+/** Takes scenarios through the loop over seeds, for `skerry run` and for tests: chooses their seeds, shares a budget, and tells of the progress. */
 
 import { counted, type Result } from '../../../reports/index.ts';
 import { reportPluginsOf } from '../../../reports/plugin.ts';
@@ -37,7 +37,7 @@ export interface Target {
   readonly seeds: readonly string[];
   /** The user has not chosen the seeds, so more may run until one fails, if the scenario expects that. */
   readonly hasDefaultSeeds?: boolean;
-  /** The work that further seeds may do; see `SeedPlan.effort`. */
+  /** The work that further seeds may do; see `WantedSeeds.effort`. */
   readonly effort?: number | undefined;
   /** Whether the failures that earlier commands have saved are tried before the seeds. */
   readonly triesSavedFailures?: boolean;
@@ -48,7 +48,7 @@ export interface Target {
 }
 
 /** What all scenarios of a command or test have in common. */
-export interface RunnerPlan
+export interface RunnerOrders
   extends TriageOptions,
     ExamineOptions,
     Pick<
@@ -102,28 +102,28 @@ interface SweepListener {
  */
 export async function* runScenarios(
   targets: readonly Target[],
-  plan: RunnerPlan,
+  orders: RunnerOrders,
 ): AsyncGenerator<{ readonly loaded: Loaded; readonly result: Result }> {
-  const { changesMax, deadline } = plan;
+  const { changesMax, deadline } = orders;
   const countsLines =
-    plan.coverage || (plan.countsLines && targets.some(({ loaded }) => countsLinesOf(loaded)));
+    orders.coverage || (orders.countsLines && targets.some(({ loaded }) => countsLinesOf(loaded)));
   const found = new Map<Loaded, object | undefined>();
   for (const { loaded } of targets)
-    if (!plan.signal?.aborted)
-      found.set(loaded, await tryWorkload(loaded, plan, endOfSweeps(plan), plan.listener?.warned));
-  const budgetMs = deadline === undefined ? plan.budgetMs : Math.max(1, deadline.leftMs);
-  const timed = { ...plan, budgetMs };
+    if (!orders.signal?.aborted)
+      found.set(loaded, await tryWorkload(loaded, orders, endOfSweeps(orders), orders.listener?.warned));
+  const budgetMs = deadline === undefined ? orders.budgetMs : Math.max(1, deadline.leftMs);
+  const timed = { ...orders, budgetMs };
   const takesTurns = budgetMs !== undefined && targets.length > 1 && !countsLines && changesMax === undefined;
   for await (const swept of takesTurns ? await inTurns(targets, timed, budgetMs) : inOrder(targets, timed)) {
     const target = targets.find(({ loaded }) => loaded === swept.loaded)!;
-    const toConclude = (each: Swept) => asSearched(each, plan, found.get(swept.loaded));
+    const toConclude = (each: Swept) => asSearched(each, orders, found.get(swept.loaded));
     const searchAll = async () => {
       const rest = { ...timed, bail: false, ...(deadline && { budgetMs: Math.max(1, deadline.leftMs) }) };
       return toConclude(await sweepScenario(target, rest, undefined));
     };
     const { searched, judged, findings, nondeterministic } = await conclude(
       toConclude(swept),
-      plan,
+      orders,
       searchAll,
     );
     const { figures } = searched;
@@ -135,14 +135,14 @@ export async function* runScenarios(
       findings,
       nondeterministic,
     };
-    yield { loaded: swept.loaded, result: await withRecordedRun(swept.loaded, result, plan) };
+    yield { loaded: swept.loaded, result: await withRecordedRun(swept.loaded, result, orders) };
   }
 }
 
 const countsLinesOf = ({ scenario, catalogue }: Loaded): boolean =>
   sweepPluginsOf(catalogue).some((plugin) => plugin.countsLines(scenario));
 
-const endOfSweeps = ({ signal, deadline }: RunnerPlan): AbortSignal =>
+const endOfSweeps = ({ signal, deadline }: RunnerOrders): AbortSignal =>
   AbortSignal.any([signal ?? [], deadline?.endOfSweeps ?? []].flat());
 
 /** A sweep whose failures were not examined yet. */
@@ -152,15 +152,15 @@ interface Swept extends Pick<Result, 'seedsAsked' | 'wallMs' | 'origin' | 'stopp
   readonly preview: FailurePreview;
 }
 
-async function* inOrder(targets: readonly Target[], plan: RunnerPlan): AsyncGenerator<Swept> {
-  const { budgetMs, signal, listener } = plan;
+async function* inOrder(targets: readonly Target[], orders: RunnerOrders): AsyncGenerator<Swept> {
+  const { budgetMs, signal, listener } = orders;
   const startMs = performance.now();
   for (const [index, target] of targets.entries()) {
     if (signal?.aborted) return;
     // Time that one scenario does not use is left for the others.
     const shareMs =
       budgetMs && Math.max(1, (budgetMs - (performance.now() - startMs)) / (targets.length - index));
-    const effort = plan.changesMax === undefined ? target.effort : undefined;
+    const effort = orders.changesMax === undefined ? target.effort : undefined;
     const progress = listener?.sweeping?.({
       scenario: target.loaded.name,
       position: [index + 1, targets.length],
@@ -169,7 +169,7 @@ async function* inOrder(targets: readonly Target[], plan: RunnerPlan): AsyncGene
       isFailureExpected: target.loaded.scenario.expect.verdict === 'failed',
       ...(shareMs !== undefined && { limitMs: shareMs }),
     });
-    yield await sweepScenario(target, { ...plan, budgetMs: shareMs }, progress).finally(() =>
+    yield await sweepScenario(target, { ...orders, budgetMs: shareMs }, progress).finally(() =>
       progress?.stop(),
     );
   }
@@ -181,8 +181,8 @@ const turnMsMax = 60_000;
 const turnsPerScenario = 10;
 
 /** With `bail`, the first failure ends all sweeps, and those that it has cut short are left out. */
-async function inTurns(targets: readonly Target[], plan: RunnerPlan, budgetMs: number): Promise<Swept[]> {
-  const { pool, around, listener } = plan;
+async function inTurns(targets: readonly Target[], orders: RunnerOrders, budgetMs: number): Promise<Swept[]> {
+  const { pool, around, listener } = orders;
   const turnMs = Math.min(turnMsMax, Math.max(turnMsMin, budgetMs / targets.length / turnsPerScenario));
   const allocation = new Allocation(around?.(pool) ?? pool, turnMs);
   const progress = listener?.sweeping?.({
@@ -193,19 +193,19 @@ async function inTurns(targets: readonly Target[], plan: RunnerPlan, budgetMs: n
     limitMs: budgetMs,
   });
   const failure = new AbortController();
-  const signal = AbortSignal.any([failure.signal, plan.signal ?? failure.signal]);
-  const shared = { ...plan, signal, findsCode: true, around: () => allocation };
+  const signal = AbortSignal.any([failure.signal, orders.signal ?? failure.signal]);
+  const shared = { ...orders, signal, findsCode: true, around: () => allocation };
   const swept = await Promise.all(
     targets.map(async (target) => {
       const result = await sweepScenario(target, shared, progress);
       const hasFailed =
         !result.sweep.expected &&
         result.sweep.outcomes.some(
-          (outcome) => !looksTolerated(target.loaded, outcome, plan.acceptedFindings),
+          (outcome) => !looksTolerated(target.loaded, outcome, orders.acceptedFindings),
         );
       if (failure.signal.aborted && !hasFailed) return [];
       // If some findings are accepted, only shrinking can tell whether the failure is new.
-      if (plan.bail && hasFailed && !plan.acceptedFindings?.entries.length) failure.abort();
+      if (orders.bail && hasFailed && !orders.acceptedFindings?.entries.length) failure.abort();
       const wallMs = allocation.spentMs(target.loaded);
       // A seed that has only waited for its turn was not running for all that time.
       const { abandoned, ...sweep } = result.sweep;
@@ -218,25 +218,25 @@ async function inTurns(targets: readonly Target[], plan: RunnerPlan, budgetMs: n
 
 async function sweepScenario(
   { loaded, seeds, asked, hasDefaultSeeds, effort, isOneRun, triesSavedFailures }: Target,
-  plan: RunnerPlan,
+  orders: RunnerOrders,
   progress: SweepListener | undefined,
 ): Promise<Swept> {
   const { name, file, scenario, hash, programHash, modules } = loaded;
-  const { budgetMs, changesMax, signal, listener, deadline } = plan;
+  const { budgetMs, changesMax, signal, listener, deadline } = orders;
   const startMs = performance.now();
-  const isTolerated = (outcome: Outcome) => looksTolerated(loaded, outcome, plan.acceptedFindings);
-  const mayAccept = plan.isThorough === true || Boolean(plan.acceptedFindings?.entries.length);
+  const isTolerated = (outcome: Outcome) => looksTolerated(loaded, outcome, orders.acceptedFindings);
+  const mayAccept = orders.isThorough === true || Boolean(orders.acceptedFindings?.entries.length);
   const preview = new FailurePreview(loaded, listener);
   let endPreview: CallOff | undefined;
   let parts = 0;
   let [done, estimate] = [0, 0];
   const options = {
-    ...plan,
+    ...orders,
     // Once an expected failure has been found, further seeds would only prove it again, unless they measure something.
     untilFailure:
-      scenario.expect.verdict === 'failed' && plan.bail !== false && !plan.coverage && !plan.checkDeterminism,
+      scenario.expect.verdict === 'failed' && orders.bail !== false && !orders.coverage && !orders.checkDeterminism,
     isTolerated,
-    ...(plan.countsLines && !plan.coverage && countsLinesOf(loaded) && { coverage: 'lines' as const }),
+    ...(orders.countsLines && !orders.coverage && countsLinesOf(loaded) && { coverage: 'lines' as const }),
     whole:
       asked === undefined
         ? isOneRun
@@ -246,12 +246,12 @@ async function sweepScenario(
           ? undefined
           : { seeds: seedsOf(asked.seeds, scenario), shard: asked.shard },
     // An accepted finding must end neither a part, nor the experiments with its requests.
-    stopsAtDamage: scenario.expect.verdict === 'failed' || (plan.bail === true && !mayAccept),
+    stopsAtDamage: scenario.expect.verdict === 'failed' || (orders.bail === true && !mayAccept),
     isExhaustive: scenario.expect.verdict === 'passed' && mayAccept,
     onActivity: progress?.show,
     onSavedSeedPassed: (seed: string) => listener?.savedSeedPassed?.(loaded, seed),
     triesTimings: asked === undefined ? hasDefaultSeeds || seeds.length > 1 : asked.seeds.kind !== 'one',
-    signal: endOfSweeps(plan),
+    signal: endOfSweeps(orders),
     isPart: asked?.shard !== undefined,
     onEstimate(total: number) {
       estimate = total;
@@ -261,19 +261,19 @@ async function sweepScenario(
       progress?.note(
         outcome.verdict === 'failed' && isTolerated(outcome) ? { ...outcome, verdict: 'passed' } : outcome,
       );
-      if (methodOf(loaded).plan?.revealsSize(outcome) && parts++ === 0)
+      if (methodOf(loaded).chooser?.revealsSize(outcome) && parts++ === 0)
         progress?.expect(dueSeeds(loaded, { seeds, whole: options.whole }, [outcome]).length - done);
       const hasScript = methodOf(loaded).scriptFor(outcome) !== undefined;
-      if (outcome.verdict === 'failed' && !hasScript && isWorthShrinking(loaded, outcome, plan.shrink))
+      if (outcome.verdict === 'failed' && !hasScript && isWorthShrinking(loaded, outcome, orders.shrink))
         deadline?.reserveFor(loaded);
     },
     onFailure(outcome: Outcome) {
       const violations = isUnexpected(scenario, outcome)
-        ? untoleratedIn(loaded, outcome, plan.acceptedFindings)
+        ? untoleratedIn(loaded, outcome, orders.acceptedFindings)
         : [];
       for (const violation of violations) listener?.failed?.(loaded, outcome.seed, violation);
-      if (violations.length > 0 && !plan.bail)
-        endPreview ??= preview.whileSweeping(focusedOn(outcome, violations[0]), plan);
+      if (violations.length > 0 && !orders.bail)
+        endPreview ??= preview.whileSweeping(focusedOn(outcome, violations[0]), orders);
     },
   };
   // A shard does not know the near misses of the others, so it would follow other ones than the whole sweep does.
@@ -289,7 +289,7 @@ async function sweepScenario(
       : explore(loaded, changesMax, options, (runs) => progress?.expect(runs));
   const result = await sweeping.catch((error): SweepResult => {
     // The caller can do more with its own error than with a report of it.
-    if (plan.pool === callingThread) throw error;
+    if (orders.pool === callingThread) throw error;
     if (error instanceof RunnerError) throw error;
     // The other scenarios must still run, and the report must mention this one.
     const abort = {
@@ -345,17 +345,17 @@ const isOverridden = ({ set = [] }: Loaded): boolean => set.length > 0;
 
 function asSearched(
   { loaded, sweep, preview, ...figures }: Swept,
-  plan: RunnerPlan,
+  orders: RunnerOrders,
   found: object | undefined,
 ) {
   const { outcomes, nondeterministic } = sweep;
   return {
     figures,
-    parts: [{ subject: loaded, outcomes, examiner: examinerOf(loaded, plan, preview) }],
+    parts: [{ subject: loaded, outcomes, examiner: examinerOf(loaded, orders, preview) }],
     nondeterministic,
     hasBailed: figures.stopped === 'bail' && sweep.verdict === 'failed',
     judge(standing, findings): SweepResult {
-      const acceptedFindings = isOverridden(loaded) ? undefined : plan.acceptedFindings;
+      const acceptedFindings = isOverridden(loaded) ? undefined : orders.acceptedFindings;
       const conclusion = conclusionOf({ subject: loaded, outcomes, findings, found, acceptedFindings });
       const facts = {
         isPart: figures.origin?.asked[0]?.shard !== undefined,
@@ -374,13 +374,13 @@ function asSearched(
 }
 
 /** Records the first run if a reporter needs one, and no finding has any. */
-async function withRecordedRun(loaded: Loaded, result: Result, plan: RunnerPlan): Promise<Result> {
+async function withRecordedRun(loaded: Loaded, result: Result, orders: RunnerOrders): Promise<Result> {
   const { sweep, findings, stopped } = result;
-  if (!plan.isRecorded || findings.length > 0 || plan.signal?.aborted) return result;
+  if (!orders.isRecorded || findings.length > 0 || orders.signal?.aborted) return result;
   const first = sweep.outcomes.find(({ methodResults }) => methodResults?.progress === undefined);
   if (first === undefined || (stopped === 'budget' && methodOf(loaded).isShare(first.seed))) return result;
   const outcomes = [
-    await runFully(loaded, first.seed, plan),
+    await runFully(loaded, first.seed, orders),
     ...sweep.outcomes.filter((other) => other !== first),
   ];
   return { ...result, sweep: { ...sweep, outcomes } };

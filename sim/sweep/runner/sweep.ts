@@ -8,7 +8,7 @@ import {
   type RunSettings,
   type Sweep,
 } from '../../engine/index.ts';
-import { endsSweep, type SeedPlan } from '../../engine/search/batches.ts';
+import { endsSweep, type WantedSeeds } from '../../engine/search/batches.ts';
 import { Branches } from '../../engine/search/branches.ts';
 import { combinedCoverage } from '../../engine/search/coverage.ts';
 import { methodOf, type SeedBatch } from '../../engine/search/method.ts';
@@ -50,7 +50,7 @@ interface JobOptions {
   readonly findsCode?: boolean;
 }
 
-export interface SweepOptions extends SeedPlan, JobOptions, OneRunOptions {
+export interface SweepOptions extends WantedSeeds, JobOptions, OneRunOptions {
   /** The number of workers, which does not affect the result. Default: one per processor. */
   readonly jobs?: number;
   /** The seeds of saved failures, which are tried first. One that passes only counts if the sweep comes to it anyway. */
@@ -244,7 +244,7 @@ class Jobs implements Venue<string, JobResult> {
 const repeatsShortRun = (loaded: Loaded, options: SweepOptions): boolean =>
   loaded.catalogue.hasExecutables === true &&
   !loaded.isRealTime &&
-  methodOf(loaded).plan === undefined &&
+  methodOf(loaded).chooser === undefined &&
   options.seeds.length > 1 &&
   options.budgetMs === undefined &&
   !options.checkDeterminism &&

@@ -4,7 +4,7 @@ import { describe, expect, test } from 'vitest';
 import type { Outcome } from '../../../sim/engine/run/outcome.ts';
 import { createCatalogue } from '../../../sim/engine/scenario/catalogue/catalogue.ts';
 import type { Scenario } from '../../../sim/engine/scenario/index.ts';
-import { batchesOf, endsSweep, type SeedPlan } from '../../../sim/engine/search/batches.ts';
+import { batchesOf, endsSweep, type WantedSeeds } from '../../../sim/engine/search/batches.ts';
 import { Branches } from '../../../sim/engine/search/branches.ts';
 import { isBranch, parseSeed } from '../../../sim/engine/search/seed.ts';
 import { seedsBetween } from '../../../sim/engine/search/seeds.ts';
@@ -17,7 +17,7 @@ const protocol = scenarioOf({});
 const seedsTo = (last: number) => Array.from({ length: last }, (_, index) => String(index + 1));
 
 /** The seeds of each batch, if every seed has the outcome that `run` gives it. */
-function batches(plan: SeedPlan, run = (_seed: string) => outcome(0), scenario: Scenario = protocol) {
+function batches(plan: WantedSeeds, run = (_seed: string) => outcome(0), scenario: Scenario = protocol) {
   const [all, outcomes]: [(readonly string[])[], Outcome[]] = [[], []];
   for (const { seeds, isLast } of batchesOf({ scenario, catalogue }, plan, outcomes)) {
     all.push(seeds);
@@ -36,7 +36,7 @@ test('the seeds of a protocol all run at once', () => {
 
 describe('with branches', () => {
   /** The seeds of each batch, if every tenth seed has a near miss of a kind of its own. */
-  function branching(plan: SeedPlan) {
+  function branching(plan: WantedSeeds) {
     const [all, outcomes, branches] = [[] as (readonly string[])[], [] as Outcome[], new Branches()];
     for (const { seeds } of batchesOf({ scenario: protocol, catalogue }, plan, outcomes, branches)) {
       all.push(seeds);
@@ -142,7 +142,7 @@ describe('an effort', () => {
   });
 
   /** How many seeds run if each violates the checks that `violated` gives for its number. */
-  function countWith(violated: (seed: number) => string[], more: Partial<SeedPlan> = {}, change = {}) {
+  function countWith(violated: (seed: number) => string[], more: Partial<WantedSeeds> = {}, change = {}) {
     const failing = (seed: string) => {
       const checks = violated(Number.parseInt(seed, 10));
       return checks.length === 0 ? run() : { ...broken(0, ...checks), events: 700, ...change };
@@ -188,7 +188,7 @@ test('the search for an expected failure goes on after an unsupported run, at wh
     verdict: 'inconclusive',
     unsupported: { capability: 'a GPU', instead: '' } as never,
   });
-  const stops = (plan: Partial<SeedPlan>) =>
+  const stops = (plan: Partial<WantedSeeds>) =>
     [refused, broken(2, 'linearizable')].map((each) => endsSweep(protocol, plan, each));
   expect(stops({})).toEqual([false, false]);
   expect(stops({ untilFailure: true })).toEqual([false, true]);

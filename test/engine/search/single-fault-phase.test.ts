@@ -1,7 +1,7 @@
 /** Which seeds the phase of single faults gets, decided on made-up outcomes. */
 import { describe, expect, test } from 'vitest';
 import type { Outcome, Scenario } from '../../../sim/engine/index.ts';
-import { batchesOf, dueSeeds, type SeedPlan } from '../../../sim/engine/search/batches.ts';
+import { batchesOf, dueSeeds, type WantedSeeds } from '../../../sim/engine/search/batches.ts';
 import { isOfSingleFaults } from '../../../sim/engine/search/seed.ts';
 import { seedsBetween, seedsOf } from '../../../sim/engine/search/seeds.ts';
 import { singleFaultProgress } from '../../../sim/engine/search/single-fault-phase.ts';
@@ -27,7 +27,7 @@ function outcomeOf(seed: string, parts: number): Outcome {
 }
 
 function sweep(
-  plan: SeedPlan,
+  plan: WantedSeeds,
   parts: number,
   scenario: Scenario = loaded.scenario,
   costOf: (seed: string) => Partial<Outcome> = () => ({}),

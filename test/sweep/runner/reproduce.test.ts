@@ -6,7 +6,7 @@ import type { Failure } from '../../../sim/sweep/findings/failure-file.ts';
 import { isGone } from '../../../sim/sweep/findings/fate.ts';
 import type { RunJob } from '../../../sim/sweep/runner/job-data.ts';
 import { runFully } from '../../../sim/sweep/runner/one-run.ts';
-import type { SearchPlan } from '../../../sim/sweep/runner/ordinary-search.ts';
+import type { SearchExtent } from '../../../sim/sweep/runner/ordinary-search.ts';
 import { callingThread } from '../../../sim/sweep/runner/perform.ts';
 import { type ReplayProgress, reproduce, sourceOf } from '../../../sim/sweep/runner/reproduce.ts';
 import type { JobRunner } from '../../../sim/sweep/runner/worker-pool.ts';
@@ -64,7 +64,7 @@ const varying = 'varying';
 async function replayed(
   outcomeOf: (seed: string, run: { isRecorded: boolean; interrupt(): void }) => Outcome | undefined,
   named = subject,
-  search?: SearchPlan,
+  search?: SearchExtent,
 ) {
   const interruption = new AbortController();
   const run: JobRunner['run'] = async (_, { jobs, onResult, signal }) => {

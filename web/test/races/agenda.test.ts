@@ -5,7 +5,7 @@ import { propertiesOf } from '../../../sim/check/plain.ts';
 import type { Outcome, Scenario } from '../../../sim/engine/index.ts';
 import { createCatalogue } from '../../../sim/engine/scenario/catalogue/catalogue.ts';
 import type { Interruption } from '../../../sim/engine/scenario/interruption.ts';
-import { batchesOf, type SeedPlan } from '../../../sim/engine/search/batches.ts';
+import { batchesOf, type WantedSeeds } from '../../../sim/engine/search/batches.ts';
 import { writtenBy } from '../../../sim/engine/world/programs/read-write-sets.ts';
 import { planRequests } from '../../../sim/http/requests/plan.ts';
 import { serialSupportOf } from '../../../sim/http/workload/serial-support.ts';
@@ -189,12 +189,12 @@ describe('a sweep with an agenda of nine parts', () => {
     seeds: [],
   } as unknown as Scenario;
 
-  function seedsRun(plan: Partial<SeedPlan>, severities: Record<string, string> = {}, more = {}): string {
+  function seedsRun(wanted: Partial<WantedSeeds>, severities: Record<string, string> = {}, more = {}): string {
     const outcomes: Outcome[] = [];
     const raceCoverage = { parts: 9 };
     for (const { seeds, isLast } of batchesOf(
       { scenario: { ...scenario, ...more }, catalogue: createCatalogue({ plugins }) },
-      { seeds: ['1', '2'], whole: { seeds: ['1', '2'] }, ...plan },
+      { seeds: ['1', '2'], whole: { seeds: ['1', '2'] }, ...wanted },
       outcomes,
     )) {
       for (const seed of seeds) {
