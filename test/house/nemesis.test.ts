@@ -12,7 +12,7 @@ import { each, lineOf, type Source, sourceOf } from './source.ts';
 
 const search = 'sim/engine/search';
 const [strategies, nemesis] = [`${search}/strategies/`, `${search}/nemesis/`];
-/** It acts on the calls of programs, and so waits and starts faults by itself. But it builds none. */
+/** It acts on the calls of programs, and so waits by itself. But it neither builds faults of the engine nor starts them. */
 const saboteur = 'web/races/recovery/saboteur.ts';
 
 /** The file or folder of the strategy to which a path belongs. The index belongs to none. */
@@ -109,9 +109,10 @@ describe('the search', async () => {
 
   test.each(Object.entries(rules))('%s', (_, rule) => expect(sources.flatMap(rule)).toEqual([]));
 
-  test.runIf(plugins.includes('web'))('for end states builds no faults either', () =>
-    expect(buildsFaults(read(saboteur))).toEqual([]),
-  );
+  test.runIf(plugins.includes('web'))('for end states neither builds faults nor starts them', () => {
+    const startsFaults = onlyIn([], 'use `Interruptions.start`', uses(/\bfaults\.start$/));
+    expect([buildsFaults, startsFaults].flatMap((rule) => rule(read(saboteur)))).toEqual([]);
+  });
 });
 
 test.each<[keyof typeof rules, string, string?]>([

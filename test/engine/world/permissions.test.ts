@@ -3,7 +3,7 @@ import { expect, test } from 'vitest';
 import { Faults } from '../../../sim/engine/world/faults/faults.ts';
 import { faultInjectors } from '../../../sim/engine/world/faults/injectors.ts';
 import { Nemesis } from '../../../sim/engine/world/faults/nemesis.ts';
-import type { FaultKind, NemesisKind, Targets } from '../../../sim/engine/world/spec.ts';
+import type { FaultKind, NemesisKind, Storage, Targets } from '../../../sim/engine/world/spec.ts';
 import { serversOf, worldOf } from './fixture.ts';
 
 const kinds = Object.entries(faultInjectors).flatMap(([kind, { variants = [] }]): NemesisKind[] => [
@@ -43,3 +43,16 @@ test('Byzantine faults that are kept under a third cannot be aimed at other serv
   const nemesis = nemesisOf({ kind: 'byzantine', weight: 1, variants: ['under-a-third'] }, 'one');
   expect(nemesis.allows({ kind: 'byzantine', targets: ['n4'] })).toBe(false);
 });
+
+test.each<[Targets, string[], Storage, boolean]>([
+  ['one', ['n1', 'n2', 'n3', 'n4'], 'lose-all', true],
+  ['one', ['n1', 'n2', 'n3', 'n4'], 'wipe', false],
+  [['n2'], ['n2'], 'keep', true],
+  [['n2'], ['n1', 'n2'], 'keep', false],
+])(
+  'with the targets %j, a final kill of %j with %s is allowed: %s',
+  (target, victims, storage, isAllowed) => {
+    const { permissions } = nemesisOf({ kind: 'kill', weight: 1 }, target);
+    expect(permissions.allowsFinal({ kind: 'kill', targets: victims, storage })).toBe(isAllowed);
+  },
+);

@@ -10,6 +10,7 @@ import { readsBack } from '../../scenario/notation/defaults.ts';
 import { finalDownUs, progressBoundUs } from '../../scenario/progress-bound.ts';
 import type { ProbeTiming, ReadBackKind } from '../../scenario/scenario.ts';
 import type { ClusterStudy } from '../../scenario/study.ts';
+import type { Nemesis } from '../../world/faults/nemesis.ts';
 import type { Run } from '../build.ts';
 import type { LastClient } from '../driver.ts';
 import type { AppliedCheck } from '../judging/check-runner.ts';
@@ -102,23 +103,25 @@ export function chooseProbes({
   return mayBeEarly && world.choices.chance([1, 4], 'early probes') ? 'twice' : 'last';
 }
 
+/** A scenario that says how to read back gets those faults, as it gets the ones that it lists. Otherwise the nemesis has chosen them. */
+const startFinal = ({ scenario, nemesis, faults }: Run, ...fault: Parameters<Nemesis['injectFinal']>) =>
+  scenario.readBack === undefined ? nemesis!.injectFinal(...fault) : faults.start(...fault);
+
 export async function readAfterRestart(run: Run, client: LastClient): Promise<void> {
-  const { world, faults, ending } = run;
+  const { world, ending } = run;
   const forUs = withinOutage(finalDownUs, run.scenario);
   const storage = ending.readBack === 'restart' ? 'keep' : 'lose-all';
   world.at(world.nowUs, () => {
     const targets = world.serverMachines.filter(({ up }) => up).map(({ id }) => id);
-    faults.start({ kind: 'kill', targets, storage }, { label: restartLabel, forUs });
+    startFinal(run, { kind: 'kill', targets, storage }, { label: restartLabel, forUs });
   });
   await client.rest(finalDownUs + 1);
   await client.read();
 }
 
 /** Reads through each smallest majority of the replicas. The one that has answered last is cut off first, so that another has to answer. */
-export async function readWithFailovers(
-  { world, faults, scenario, kind }: Run,
-  client: LastClient,
-): Promise<void> {
+export async function readWithFailovers(run: Run, client: LastClient): Promise<void> {
+  const { world, faults, scenario, kind } = run;
   const cutOffUsMax = cutOffUsOf({ scenario, kind });
   world.network.path.healTheRest();
   for (const left = minoritiesOf(replicasAmong(world)); left.length > 0;) {
@@ -129,7 +132,7 @@ export async function readWithFailovers(
     const groups = [minority, world.names.filter((id) => !minority.includes(id))];
     world.at(world.nowUs, () => {
       const label = `${failoverLabel} of ${minority.join(' ')}`;
-      const started = faults.start({ kind: 'partition', shape: 'groups', groups }, { label });
+      const started = startFinal(run, { kind: 'partition', shape: 'groups', groups }, { label });
       world.at(world.nowUs + cutOffUsMax, () => started && faults.end(started));
     });
     // If the leader has been cut off, wait for the failover first. Until then, programs would forward the reads to the old leader.

@@ -10,7 +10,7 @@ import { systemOf } from '../../scenario/machines/system.ts';
 import type { Scenario } from '../../scenario/scenario.ts';
 import { killUsMax } from '../../world/faults/kill.ts';
 import { allowsFault, anyServer } from '../../world/faults/permissions.ts';
-import type { Distribution, Incident, NemesisSpec, Storage } from '../../world/spec.ts';
+import type { Distribution, Incident, NemesisKind, NemesisSpec, Storage } from '../../world/spec.ts';
 import type { Outcome } from '../outcome.ts';
 import { type ChosenSetting, createSetting } from './chosen.ts';
 
@@ -37,6 +37,8 @@ interface IncidentKind {
   readonly name: string;
   /** Whether a nemesis has the faults that it needs. */
   isAllowed(nemesis: NemesisSpec): boolean;
+  /** A kind of fault that it needs, and that a default nemesis lacks. The seed's nemesis gets it. */
+  readonly adds?: NemesisKind;
   draw(occasion: Occasion): Omit<Incident, 'atUs'>;
 }
 
@@ -106,7 +108,9 @@ const badLink: IncidentKind = {
 const slowDisk: IncidentKind = {
   name: 'a slow disk',
   // The default nemesis has no faults of disks, but no program can count on a fast one.
-  isAllowed: (nemesis) => hasDefaultKinds(nemesis) || allowsFault(nemesis, 'disk', 'slow'),
+  isAllowed: (nemesis) =>
+    allowsFault(nemesis, 'disk') ? allowsFault(nemesis, 'disk', 'slow') : hasDefaultKinds(nemesis),
+  adds: { kind: 'disk', weight: 0, variants: ['slow'] },
   draw({ random, targets, leftUs }) {
     const delay = about(random.pick([100_000, 1_000_000]));
     const fault = { kind: 'disk', shape: 'slow', targets, delay, factor: 1 } as const;
@@ -153,7 +157,12 @@ export function drawIncident(
     ...kind.draw({ random, targets: [target], storage, leftUs: durationUs - atUs, nemesis }),
   };
   const endUs = Math.max(durationUs, ...incident.faults.map(({ afterUs, forUs }) => atUs + afterUs + forUs));
-  const changes = { nemesis: { incident }, ...(incidents === 'any length' && { durationUs: endUs }) };
+  const { adds } = kind;
+  const added = adds && !allowsFault(nemesis, adds.kind) && { faults: [...nemesis.faults, adds] };
+  const changes = {
+    nemesis: { incident, ...added },
+    ...(incidents === 'any length' && { durationUs: endUs }),
+  };
   return [createSetting(incidentPath, `${kind.name} of ${target}`, changes)];
 }
 

@@ -205,6 +205,11 @@ export class Nemesis {
     return started;
   }
 
+  /** Like `inject`, for the faults with which a run ends. The budget does not hold for them, since no random fault follows. */
+  injectFinal(fault: Fault, options: Pick<FaultOptions, 'label' | 'forUs'>): StartedFault | undefined {
+    return this.permissions.allowsFinal(fault) ? this.#faults.start(fault, options) : undefined;
+  }
+
   /**
    * In half of the runs, kills the servers outside the recovery core, which must then recover without their help. To be called at the
    * last moment of the safety phase, from which on the core takes the place of the budget.
@@ -220,10 +225,7 @@ export class Nemesis {
     for (const started of this.spec.keepsMajority ? this.#faults.started : [])
       if (started.down.some((machine) => core.includes(machine))) this.#faults.endNow(started);
     const targets = others.map(({ id }) => id);
-    this.#faults.start(
-      { kind: 'kill', targets, storage: permissions.storage('keep') },
-      { label: 'recovery' },
-    );
+    this.injectFinal({ kind: 'kill', targets, storage: permissions.storage('keep') }, { label: 'recovery' });
   }
 
   /** Injects a fault that ends within `lasts` and within the safety phase. Returns the fault if it has started at once. */

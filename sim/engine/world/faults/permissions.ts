@@ -1,6 +1,6 @@
 /**
  * What the nemesis of a scenario may do, because a failure under a fault that the scenario rules out is no bug. `Nemesis.inject` passes every
- * fault through `limit`. The other methods only help the search to choose faults that are worth trying.
+ * fault through `limit`, and `Nemesis.injectFinal` through `allowsFinal`. The other methods only help the search to choose faults that are worth trying.
  *
  * `scenario/assumptions.ts` has turned what the system assumes into limits of the nemesis, apart from what the scenario breaks on purpose.
  */
@@ -51,6 +51,13 @@ export class Permissions {
       return undefined;
     if (fault.kind === 'kill') return { ...fault, storage: this.storage(fault.storage) };
     return fault.kind === 'clock' ? this.#limitClock(fault) : fault;
+  }
+
+  /** Whether a run may end with this fault. One kill may then hit all the machines that could be killed one by one. */
+  allowsFinal(fault: Fault): boolean {
+    if (fault.kind !== 'kill' || typeof fault.targets === 'string') return this.limit(fault) !== undefined;
+    const isTooHarsh = fault.storage !== 'keep' && !this.allowsStorage(fault.storage);
+    return !isTooHarsh && fault.targets.every((id) => this.mayKill(this.#world.machine(id)));
   }
 
   #hasVariantsOf(fault: Fault): boolean {

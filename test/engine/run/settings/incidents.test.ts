@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { planOf } from '../../../../sim/engine/run/plan.ts';
 import { withSettings } from '../../../../sim/engine/run/settings/chosen.ts';
+import { incidentPath } from '../../../../sim/engine/run/settings/incidents.ts';
 import { writeScenario } from '../../../../sim/engine/scenario/notation/write.ts';
 import { seedsBetween } from '../../../../sim/engine/search/seeds.ts';
 import type { ScenarioValue } from '../../../../sim/main.ts';
@@ -48,6 +49,18 @@ test.each([{}, { assumes: { maxSkew: '1s' } }])(
     expect(incidents.length).toBeLessThan(10);
   },
 );
+
+test('the nemesis injects each kind that a default sweep draws', async () => {
+  const { scenario, catalogue } = await load(onStore);
+  const injected = new Set<string | undefined>();
+  for (const seed of seedsBetween(1, 20, scenario)) {
+    const name = drawnBy(scenario, seed, catalogue).settings.find(({ path }) => path === incidentPath)?.value;
+    if (name === undefined || injected.has(name)) continue;
+    const { record } = await runGuarded(scenario, seed, catalogue, { record: 'full' });
+    if (record!.faults.some(({ label }) => label === 'incident 1')) injected.add(name);
+  }
+  expect(injected.size).toBe(4);
+});
 
 test.each([{ faults: ['pause'] }, { every: '1s' }, { lasts: '1s' }, { swarm: false }])(
   'there are none with %j',
