@@ -4,9 +4,10 @@ import type { Run } from '../../sim/engine/run/build.ts';
 import { callFaults, type Interruption } from '../../sim/engine/scenario/interruption.ts';
 import type { Scenario } from '../../sim/engine/scenario/scenario.ts';
 import { build } from '../../sim/engine/search/nemesis/faults.ts';
+import { injectorOf } from '../../sim/engine/world/faults/injectors.ts';
 import { Permissions, type PermittedSpec } from '../../sim/engine/world/faults/permissions.ts';
 import type { Machine } from '../../sim/engine/world/machines/machine.ts';
-import type { Fault } from '../../sim/engine/world/spec.ts';
+import type { Fault, FaultKind } from '../../sim/engine/world/spec.ts';
 import { calleeFaults } from '../end-states.ts';
 import type { Round } from './experiment.ts';
 import type { TestedSystem } from './system.ts';
@@ -46,28 +47,25 @@ export function permittedIn(scenario: Scenario, world: Run['world']): PermittedF
       .map((each) => new Permissions(each, world, leader))
       .filter((permissions) => permissions.mayTargetNow(machine));
     const limited = (fault: Fault) =>
-      scenario.without?.includes(fault.kind)
-        ? []
-        : all.flatMap((permissions) => permissions.limit(fault) ?? []);
-    const permitsAny = (...faults: Fault[]) => faults.flatMap(limited).length > 0;
-    const others = world.serverMachines.filter((other) => other !== machine);
+      all
+        .filter(({ downMax }) => downMax !== 0 || !injectorOf(fault.kind).isDown?.())
+        .flatMap((permissions) =>
+          scenario.without?.includes(fault.kind) ? [] : (permissions.limit(fault) ?? []),
+        );
+    const permits = (fault: Fault) => limited(fault).length > 0;
+    const hasKind = (kind: FaultKind, variant?: string) =>
+      !scenario.without?.includes(kind) && all.some((permissions) => permissions.allows(kind, variant));
     const isPermitted: Record<string, boolean> = {
-      kill: permitsAny(build.kill(machine, 'keep')),
+      kill: permits(build.kill(machine, 'keep')),
       'power-loss': limited(build.kill(machine, 'lose-all')).some(
         (kill) => kill.kind === 'kill' && kill.storage === 'lose-all',
       ),
-      disconnect: permitsAny(build.reset(machine)),
-      delay: permitsAny(
-        build.pause(machine),
-        build.isolate(machine),
-        build.block(machine, others),
-        build.separate([machine], others),
-      ),
+      disconnect: permits(build.reset(machine)),
+      // A partition of any shape can come between a caller and its callee.
+      delay: permits(build.pause(machine)) || hasKind('partition'),
     };
     for (const row of calleeFaults())
-      isPermitted[row.name] =
-        all.some((permissions) => permissions.allows(...row.needs)) &&
-        permitsAny(row.build({ victim: machine }, undefined));
+      isPermitted[row.name] = hasKind(...row.needs) && permits(row.build({ victim: machine }, undefined));
     return Object.keys(isPermitted).filter((name) => isPermitted[name]);
   };
   return new Map(world.machines.map((machine) => [machine.id, faultsOn(machine)]));

@@ -51,7 +51,7 @@ export const isRetriedIn = ({ support }: TestedSystem, move: { readonly f: strin
  * constant, so that a schedule has the same effect in every run.
  */
 export function steadyScenario(scenario: WebScenario): WebScenario {
-  const { name, checks, invariants, recoveryUs, durationUs, workload, assumes, nemesis } = scenario;
+  const { name, checks, invariants, recoveryUs, durationUs, workload, assumes } = scenario;
   const { premise: _, ...steady }: WebScenario = faultFreeScenario(scenario);
   const { latency } = steady.network;
   return {
@@ -62,7 +62,7 @@ export function steadyScenario(scenario: WebScenario): WebScenario {
     durationUs,
     workload,
     ...(invariants && { invariants }),
-    ...(assumes && { assumes: keptAssumptions(assumes, nemesis) }),
+    ...(assumes && { assumes: keptAssumptions(assumes, scenario) }),
     ...(latency.dist === 'lognormal' && {
       network: { ...steady.network, latency: { dist: 'constant', valueUs: latency.medianUs } },
     }),

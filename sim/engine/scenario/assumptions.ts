@@ -3,7 +3,7 @@ import { z } from 'zod';
 import type { Assumptions } from '../../../protocols/protocol.ts';
 import { medianUs } from '../world/distribution.ts';
 import { clock } from '../world/faults/clock.ts';
-import type { ClockSpec, Distribution, NemesisKind, NemesisSpec } from '../world/spec.ts';
+import type { ClockSpec, Distribution, NemesisKind, NemesisSpec, TimedFault } from '../world/spec.ts';
 import { whenValid } from './notation/issues.ts';
 import type { DataMap } from './notation/source.ts';
 import { formatDuration, formatPpm } from './notation/units.ts';
@@ -102,12 +102,20 @@ const within = (lasts: Distribution, usMax = Infinity): Distribution =>
 export const withinOutage = (us: number, { assumes }: { readonly assumes?: AssumedSpec }): number =>
   Math.min(us, assumes?.outageUsMax ?? us);
 
-/** The bounds on outages that the nemesis keeps to, as assumptions. They leave out what the scenario breaks on purpose. */
-export function keptAssumptions(assumed: AssumedSpec, nemesis: NemesisSpec | undefined): AssumedSpec {
-  if (nemesis === undefined) return assumed;
-  const { outageUsMax: _, majorityUp: __, ...others } = assumed;
-  const { outageUsMax, keepsMajority } = nemesis;
-  return { ...others, ...(outageUsMax && { outageUsMax }), ...(keepsMajority && { majorityUp: true }) };
+/** The assumptions without the bounds on outages that the scenario's own faults break on purpose. */
+export function keptAssumptions(
+  { outageUsMax = Infinity, majorityUp, ...others }: AssumedSpec,
+  { nemesis, faults }: { readonly nemesis?: NemesisSpec | undefined; readonly faults: readonly TimedFault[] },
+): AssumedSpec {
+  const isBrief =
+    (nemesis === undefined || nemesis.outageUsMax !== undefined) &&
+    faults.every(({ forUs = Infinity }) => forUs <= outageUsMax);
+  const keepsMajority = nemesis?.keepsMajority && faults.every(({ fault }) => fault.kind !== 'kill');
+  return {
+    ...others,
+    ...(isBrief && outageUsMax < Infinity && { outageUsMax }),
+    ...(majorityUp && (keepsMajority || (nemesis === undefined && faults.length === 0)) && { majorityUp }),
+  };
 }
 
 /**

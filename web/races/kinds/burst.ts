@@ -163,7 +163,7 @@ function busyUsOf(seen: Observed, changes: readonly Change[]): number {
     .reduce((longestUs, { atUs }) => Math.max(longestUs, Math.ceil(atUs - answeredUs)), 0);
 }
 
-// Choosing the requests. A *survey* has sent each by itself. Its `profiled` knows the *situations* in which each succeeds, and the *walk* of
+// Choosing the requests. A *survey* has sent each by itself. Its result, `profiled`, has the *situations* in which each succeeds, and the *walk* of
 // requests that leads there. A `Meeting` is a round with its state. Proposals join the *agenda* of the search by rank and estimated work.
 
 /** Proposes a burst for each write and for each read that awaits anything, and cold bursts for a few of the writes. */

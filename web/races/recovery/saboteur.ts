@@ -188,6 +188,8 @@ export class Saboteur {
   /** @param message the request or its reply, whichever is on its way */
   #inject({ host, server }: Ends, message: PendingResult): void {
     const [world, fault] = [this.#world, this.#next!];
+    const isOutage = (fault.by === 'caller-crash' && fault.step !== 'start') || fault.by === 'callee-crash';
+    if (isOutage && !this.#bench.interruptions.hasRoomForOutage) return;
     const shared = calleeFaults().find(({ name }) => name === fault.by);
     const forUs = this.#lengthUsOf(fault, shared?.forUs);
     const endUs = world.nowUs + forUs;

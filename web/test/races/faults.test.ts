@@ -124,6 +124,15 @@ describePairs({
 });
 
 describe('a request with two writes', () => {
+  test('is not killed on the only server if a majority is assumed to stay up', async () => {
+    const { outcomes } = await sweepOf(transfers(true), {
+      ...transferring(),
+      hasServers: false,
+      assumes: { majorityUp: true },
+    });
+    expect(outcomes[0]!.faults.kill).toBeUndefined();
+  });
+
   test('is not killed by a nemesis that may only pause', async () => {
     const { verdict, outcomes } = await sweepOf(transfers(true), transferring({ faults: ['pause'] }));
     expect([verdict, outcomes[0]!.faults.kill]).toEqual(['passed', undefined]);

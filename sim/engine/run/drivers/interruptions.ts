@@ -98,13 +98,14 @@ export class Interruptions {
     );
   }
 
-  /** Starts a longer fault in the middle of some work. It ends sooner, or spares its target, if the system's assumptions demand that. */
+  /** Starts a longer fault in the middle of some work. It ends sooner if the system's assumptions demand that. */
   start(fault: Fault, forUs: number): void {
-    this.#faults.start(fault, {
-      label: interruptionLabel,
-      forUs: withinOutage(forUs, this.#scenario),
-      ...(this.#scenario.assumes?.majorityUp && { downMax: minorityOf(this.#world.servers) }),
-    });
+    this.#faults.start(fault, { label: interruptionLabel, forUs: withinOutage(forUs, this.#scenario) });
+  }
+
+  /** Whether the system's assumptions let one more server go down at this moment. */
+  get hasRoomForOutage(): boolean {
+    return !this.#scenario.assumes?.majorityUp || this.#faults.down.size < minorityOf(this.#world.servers);
   }
 
   /** The fault that has hit an operation. */

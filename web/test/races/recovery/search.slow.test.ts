@@ -569,6 +569,11 @@ describe('a worker that charges again if the reply takes ten seconds', () => {
     expect(await verdictWith({ assumes: { maxOutage: '5s' }, nemesis })).toBe('failed');
   });
 
+  test('fails under partitions of any shape', async () =>
+    expect(await verdictWith({ nemesis: { faults: [{ kind: 'partition', variants: ['ring'] }] } })).toBe(
+      'failed',
+    ));
+
   test('passes if faults only hit the machines of another program', async () =>
     expect(await verdictWith({ nemesis: { faults: ['pause'], targets: ['cache'] } })).toBe('passed'));
 });
