@@ -7,6 +7,7 @@ import { describe, expect, onTestFinished, test } from 'vitest';
 import type { ClientProgram } from '../../../sim/init/clients/client-program.ts';
 import type { ClientType } from '../../../sim/init/cluster/scenario-text.ts';
 import { workplace } from '../../cli/skerry.ts';
+import { goRun } from '../../programs/go/installed.ts';
 import { blankClient, canRun, edited, filledIn, isLong, owners } from './filled.ts';
 
 const linesOf = ({ stdout }: ChildProcessWithoutNullStreams) =>
@@ -23,7 +24,7 @@ async function startServer(type: ClientType) {
 /** The command for a real computer, on which warnings are errors. */
 const strictly = (run: string): string =>
   run
-    .replace(/^\.\/.*/, isLong ? 'go vet $& && go run $&' : 'go run $&')
+    .replace(/^\.\/.*/, isLong ? `go vet $& && ${goRun} $&` : `${goRun} $&`)
     .replace(/^javac/, '$& -Xlint:all -Werror')
     .replace(/^c\+\+/, '$& -Wall -Werror');
 

@@ -8,6 +8,12 @@ const minor = /go1\.(\d+)/.exec(spawnSync('go', ['version'], { encoding: 'utf8' 
 export const hasGo = Number(minor) >= requiredMinor;
 export const withoutGo = `needs Go 1.${requiredMinor} or later`;
 
+/**
+ * The start of a command that runs a native build. On a fresh machine, compiling the standard library takes far longer than any test, so it
+ * is not optimised, and all tests share it.
+ */
+export const goRun = "CGO_ENABLED=0 go run -gcflags='all=-N -l -dwarf=false'";
+
 export const goFixture = (name: string): string =>
   fileURLToPath(new URL(`./fixtures/${name}`, import.meta.url));
 

@@ -12,7 +12,7 @@ import { loadGoProgram } from '../../../sim/programs/go/load.ts';
 import { runGuarded } from '../../../sim/sandbox/harness/guarded.ts';
 import { assertBody } from '../../results.ts';
 import { projectOf } from '../process/projects.ts';
-import { goFixture, hasGo, withoutGo } from './installed.ts';
+import { goFixture, goRun, hasGo, withoutGo } from './installed.ts';
 
 const [argv, env, input] = [
   ['one', 'two words'],
@@ -44,11 +44,10 @@ async function simulatedOutputs(folder: string, seeds: readonly string[]): Promi
   return outputs;
 }
 
-// On a fresh machine, compiling the standard library takes far longer than the test, so it is not optimised.
 const nativeOutput = (folder: string): string =>
-  execFileSync('go', ['run', '-gcflags=all=-N -l -dwarf=false', '.', ...argv], {
+  execFileSync('sh', ['-c', `${goRun} . "$@"`, 'sh', ...argv], {
     cwd: folder,
-    env: { ...process.env, ...env, CGO_ENABLED: '0' },
+    env: { ...process.env, ...env },
     input: `${input.join('\n')}\n`,
     encoding: 'utf8',
   });
