@@ -8,7 +8,7 @@ import { exitCodes } from '../../../sim/cli/exit.ts';
 import { failureIn, workplace } from '../../cli/skerry.ts';
 import { goFixture, hasGo, running, withoutGo } from './installed.ts';
 
-const { folder, write, skerry, start, reported } = workplace('built');
+const { folder, write, skerry, start, reported, reportedByProcess } = workplace();
 cpSync(goFixture('.'), folder, { recursive: true });
 
 const habit = (name: string, more?: string, count?: number) =>
@@ -166,17 +166,17 @@ describe.skipIf(!hasGo)(`Go (${withoutGo})`, () => {
     expect(workload.requests.put.refused).toEqual({ status: 503, text: 'not the leader' });
 
     const brief = ['--set', 'duration=1s', '--set', 'recovery=1s', '--set', 'checks=[linearizable]'];
-    const file = failureIn((await reported('run', '--bail', '--no-shrink', ...brief)).report);
+    const file = failureIn((await reportedByProcess('run', '--bail', '--no-shrink', ...brief)).report);
     const { program } = JSON.parse(readFileSync(join(folder, file), 'utf8'));
     expect(program.builds).toEqual({
       './store': { compiler: expect.stringMatching(/^go1\./), hash: expect.stringMatching(/^\w{64}$/) },
     });
-    const replayed = await skerry('replay', file, '--no-shrink');
+    const replayed = await start(['replay', file, '--no-shrink']).ended;
     expect([replayed.code, replayed.error]).toEqual([1, '']);
     expect(replayed.out.match(/stderr: /g)?.length ?? 0).toBeLessThan(5);
 
     write('store/main.go', readFileSync(goFixture('store/main.go'), 'utf8').replace('handling', 'serving'));
-    expect((await skerry('replay', file, '--until', '1ms')).error).toContain(
+    expect((await start(['replay', file, '--until', '1ms']).ended).error).toContain(
       'the binary of ./store had the hash',
     );
   });

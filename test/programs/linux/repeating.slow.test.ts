@@ -4,10 +4,10 @@ import { existsSync, readdirSync, readFileSync, realpathSync, rmSync } from 'nod
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { exitCodes } from '../../../sim/cli/exit.ts';
-import { workplace } from '../../cli/skerry.ts';
+import { skerryIn, workplace } from '../../cli/skerry.ts';
 import { canRunExecutables, withoutExecutables } from './executables.ts';
 
-const { folder, write, start } = workplace();
+const { folder, write } = workplace();
 
 /** Writes a project whose one machine runs a script. Returns a function that runs skerry there. */
 function project(name: string, script: string) {
@@ -16,7 +16,7 @@ function project(name: string, script: string) {
     `${name}/skerry.yaml`,
     'machines:\n  n: { run: sh main.sh }\nduration: 1s\nrecovery: 1s\natLeast: { operations: 0 }\nfaults: []\n',
   );
-  return (line: string, environment = {}) => start(line.split(' '), environment, name).ended;
+  return (line: string) => skerryIn(join(folder, name), line.split(' '));
 }
 
 const savedIn = (name: string) =>
