@@ -27,7 +27,9 @@ export function workshop(): string {
     symlinkSync(inPackages(`node_modules/${name}`), join(modules, name), 'dir');
   writeFileSync(join(folder, 'package.json'), '{ "type": "module" }');
   // Vitest does not transform an installed package, but it takes a linked one for source code.
-  const config = 'export default { test: { server: { deps: { external: [/\\/dist\\/[^/]+\\.js$/] } } } };';
+  const server = '{ deps: { external: [/\\/dist\\/[^/]+\\.js$/] } }';
+  // On a busy machine, an example may take longer than the five seconds that vitest allows by default.
+  const config = `export default { test: { server: ${server}, testTimeout: 120_000 } };`;
   writeFileSync(join(folder, '../vitest.config.mjs'), config);
   return folder;
 }
