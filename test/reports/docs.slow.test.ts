@@ -8,7 +8,7 @@
  *   The README explains its run line by line, so there those lines must match, too.
  * - All TypeScript must compile, and `ts` fences that call `simulate` must pass with one seed.
  *
- * Every page runs in full for a release. Otherwise only the commands of the README do, with at most ten `--seeds`. The scenarios of the
+ * Every page runs in full for a release. Otherwise only the commands of the README do, except for `keep`, with at most ten seeds. The scenarios of the
  * other pages are only validated, since their sweeps repeat what other tests try, with more seeds.
  * `UPDATE_DOCS=1` writes what the commands print into the pages, to be read in review.
  */
@@ -49,6 +49,13 @@ const pages = [
  * `test/programs/go/products.test.ts` NATS.
  */
 const notHere = /^(npm (ci|install|test)|pnpm|yarn)\b|\bnpx jest\b|examples\/nats/;
+
+/** Without a number of seeds, a sweep would go on for half a minute after the failure that the page shows. */
+const briefly = (line: string): string =>
+  line
+    .replace(/--seeds \d{2,}/, '--seeds 10')
+    .replace(/skerry run \S+\.yaml$/, '$& --seeds 10')
+    .replace(/skerry run$/, '$& --seeds 1 --bail');
 
 /** Replaces the ports in the pages, which may be in use. */
 const ports = await freePorts(3);
@@ -133,9 +140,11 @@ describe.each(pages)('%s', (page) => {
     const [, large] = /^npm install --ignore-scripts (@coaty\S+)$/.exec(line) ?? [];
     if (large !== undefined && (isRelease || update))
       test(line, { timeout: 300_000 }, () => install(large, folder));
-    // The README runs the service of the quick start, too.
+    // The README runs the service of the quick start, too. `keep` would shrink the README's failure a second time.
     const isForRelease =
-      page === 'web/docs/quick-start.md' || (line.includes(' raft.yaml') && page.endsWith('programs.md'));
+      page === 'web/docs/quick-start.md' ||
+      (line.includes(' raft.yaml') && page.endsWith('programs.md')) ||
+      line.includes('skerry keep raft.yaml');
     if (notHere.test(line) || (isForRelease && !isRelease && !update)) continue;
     const needsPostgres =
       /^web\/|(machines|requests|programs)\.md$/.test(page) ||
@@ -162,7 +171,7 @@ describe.each(pages)('%s', (page) => {
     test(line, { timeout: 300_000, skip }, () => {
       write(after);
       const { stdout, stderr, status } = run(
-        isRelease || update ? line : line.replace(/--seeds \d{2,}/, '--seeds 10'),
+        isRelease || update ? line : briefly(line),
         folder,
         !isRelease && line.startsWith('npx vitest') ? { SKERRY_SEEDS: '3' } : {},
       );
