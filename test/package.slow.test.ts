@@ -2,14 +2,14 @@
 
 import { execFile } from 'node:child_process';
 import { cp, mkdir, mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { homedir, tmpdir } from 'node:os';
 import { dirname, join, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { publint } from 'publint';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { parse } from 'yaml';
 import { plugins } from './plugins.ts';
-import { isRelease } from './release.ts';
+import { forRelease, isRelease } from './release.ts';
 import { commandsOf, fencesOf, fits, shape, writeFences } from './reports/fences.ts';
 
 const root = fileURLToPath(new URL('..', import.meta.url));
@@ -146,13 +146,15 @@ describe.skipIf(process.platform !== 'linux' || process.arch !== 'x64')(
   'for a cluster in Python (needs Linux on x86-64)',
   () => {
     const home = join(work, 'home');
+    /** What skerry has compiled for executables. */
+    const cache = process.env.XDG_CACHE_HOME || join(homedir(), '.cache');
 
     /** Runs `skerry init` after this command of the installation guide, and returns the scenario and the files of the project. */
     async function initAfter(command: RegExp, name: string, skerry: string) {
       const project = new Project(join(work, name));
       await cp(join(root, 'test/cli/fixtures/python-store'), project.folder, { recursive: true });
       const { line } = commandsOf(installation).find((each) => command.test(each.line))!;
-      const asNewcomer = `export HOME=${home} PATH=${home}/.local/bin:$PATH ${await npmSettings()}`;
+      const asNewcomer = `export HOME=${home} XDG_CACHE_HOME=${cache} PATH=${home}/.local/bin:$PATH ${await npmSettings()}`;
       await project.output(`cp ${tarball} . && ${asNewcomer} && ${line} ${caching} && ${skerry} init`);
       const scenario = await readFile(join(project.folder, 'skerry.yaml'), 'utf8');
       return { scenario: parse(scenario), files: await readdir(project.folder) };
@@ -165,7 +167,7 @@ describe.skipIf(process.platform !== 'linux' || process.arch !== 'x64')(
       return `${await settingOf('userconfig')} ${await settingOf('cache')}`;
     }
 
-    test('init finds the same cluster whether skerry is installed inside the project or outside it', {
+    test('init finds the cluster if skerry is installed outside the project, and the same one if it is inside', {
       timeout: installMs,
     }, async () => {
       const outside = await initAfter(/^npm install --global/, 'outside', 'skerry');
@@ -174,6 +176,8 @@ describe.skipIf(process.platform !== 'linux' || process.arch !== 'x64')(
         machines: { node1: { args: ['5001', '5002'] }, node2: { args: ['5002', '5001'] } },
         workload: { model: 'kv' },
       });
+      // `test/init/cluster/programs.test.ts` has a project whose only package is skerry.
+      if (!isRelease) return;
       const inside = await initAfter(/^npm install --save-dev/, 'inside', 'npx skerry');
       expect(inside.scenario).toEqual(outside.scenario);
     });
@@ -410,15 +414,18 @@ async function installAsGuideSays(project: Project, pattern: RegExp, more = ''):
   await project.output(`${skerry} init ledger && ${skerry} run ledger.yaml --seeds 2`);
 }
 
-test.each([
-  ['npm', /^npm install --save-dev \S+tgz$/, caching],
+// Of these, pnpm is the strictest about peers. The tests above install with npm.
+test.each<[string, RegExp, string]>([
+  ...forRelease<[string, RegExp, string]>(
+    ['npm', /^npm install --save-dev \S+tgz$/, caching],
+    ['yarn', /^yarn .*tgz$/, ''],
+  ),
   // That script is BullMQ's.
   [
     'pnpm',
     /^pnpm .*tgz$/,
     `${caching} --strict-peer-dependencies --config.hoist=false --allow-build=msgpackr-extract`,
   ],
-  ['yarn', /^yarn .*tgz$/, ''],
 ])(
   "%s installs it beside a program's older BullMQ, and it finds its peers",
   { timeout: installMs },

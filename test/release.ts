@@ -7,5 +7,9 @@ export const isRelease = process.env.SKERRY_RELEASE === '1' || process.env.SKERR
 /** How often to repeat a random experiment: `count` times for a release, and otherwise a fifth of that. */
 export const repetitions = (count: number): number => (isRelease ? count : Math.ceil(count / 5));
 
+/** Further examples of a rule, to be spread into a list of cases that has at least one other. `[]` in the type makes rows tuples. */
+export const forRelease = <T extends [] | NonNullable<unknown>>(...cases: T[]): T[] =>
+  isRelease ? cases : [];
+
 /** Options of a sweep. Only a release runs its first seed twice to compare the two runs. */
 export const onceUnlessRelease = isRelease ? {} : { twice: false };

@@ -114,65 +114,69 @@ function tokensGrow(history: History): string | undefined {
 }
 
 describe(`${servers} processes, one of which is killed and comes back`, { timeout: 120_000 }, () => {
-  test.each(kinds)('$protocol', async (kind) => {
-    const { protocol: name, operations, options = [], victim, judge, agreed } = kind;
-    const protocol = catalogue.protocols.get(name)!;
-    const workload = catalogue.workloads.get(kind.workload)!;
-    const cluster = await Cluster.start(place, name, idsOf(protocol, servers), options);
-    try {
-      const killed = await cluster.until(
-        'the server that is to be killed',
-        (states) => states.find(([, state]) => state !== undefined && victim(state))?.[0],
-      );
-      const events: HistoryEvent[] = [];
-      const disturbances: Promise<unknown>[] = [];
-      let answered = 0;
-      const driven = await drive({
-        protocol,
-        workload,
-        servers: cluster.addresses,
-        options: (abouts) => abouts.get(killed)!.options,
-        workloadOptions: valuesOf(workload.options, kind.workloadOptions),
-        clients: 5,
-        rate: 1500,
-        keys: 3,
-        operations,
-        durationMs: undefined,
-        waitMs: 60_000,
-        signal: new AbortController().signal,
-        onEvent: (event) => {
-          events.push(event);
-          if (event.type !== 'ok') return;
-          answered += 1;
-          if (answered === Math.floor(0.3 * operations)) disturbances.push(cluster.kill(killed));
-          if (answered === Math.floor(0.5 * operations))
-            disturbances.push(disturbances[0]!.then(() => cluster.boot(killed)));
-        },
-        onSilent: () => {},
-      });
-      await Promise.all(disturbances);
-      expect(disturbances).toHaveLength(2);
-      expect(driven).toMatchObject({ begun: operations, end: 'operations', uncaught: [] });
+  // `test/protocols/real-hosts.slow.test.ts` runs the other protocols on real sockets, too.
+  test.each(kinds.filter(({ protocol }) => isRelease || protocol.endsWith('raft')))(
+    '$protocol',
+    async (kind) => {
+      const { protocol: name, operations, options = [], victim, judge, agreed } = kind;
+      const protocol = catalogue.protocols.get(name)!;
+      const workload = catalogue.workloads.get(kind.workload)!;
+      const cluster = await Cluster.start(place, name, idsOf(protocol, servers), options);
+      try {
+        const killed = await cluster.until(
+          'the server that is to be killed',
+          (states) => states.find(([, state]) => state !== undefined && victim(state))?.[0],
+        );
+        const events: HistoryEvent[] = [];
+        const disturbances: Promise<unknown>[] = [];
+        let answered = 0;
+        const driven = await drive({
+          protocol,
+          workload,
+          servers: cluster.addresses,
+          options: (abouts) => abouts.get(killed)!.options,
+          workloadOptions: valuesOf(workload.options, kind.workloadOptions),
+          clients: 5,
+          rate: 1500,
+          keys: 3,
+          operations,
+          durationMs: undefined,
+          waitMs: 60_000,
+          signal: new AbortController().signal,
+          onEvent: (event) => {
+            events.push(event);
+            if (event.type !== 'ok') return;
+            answered += 1;
+            if (answered === Math.floor(0.3 * operations)) disturbances.push(cluster.kill(killed));
+            if (answered === Math.floor(0.5 * operations))
+              disturbances.push(disturbances[0]!.then(() => cluster.boot(killed)));
+          },
+          onSilent: () => {},
+        });
+        await Promise.all(disturbances);
+        expect(disturbances).toHaveLength(2);
+        expect(driven).toMatchObject({ begun: operations, end: 'operations', uncaught: [] });
 
-      const history = historyOf(events);
-      expect(judge(history)).toBeUndefined();
-      expect(history.filter(({ type }) => type === 'ok').length).toBeGreaterThan(operations / 2);
-      expect(overlap(history)[0]).toBeGreaterThan(operations / 10);
+        const history = historyOf(events);
+        expect(judge(history)).toBeUndefined();
+        expect(history.filter(({ type }) => type === 'ok').length).toBeGreaterThan(operations / 2);
+        expect(overlap(history)[0]).toBeGreaterThan(operations / 10);
 
-      // The restarted server has caught up.
-      await cluster.until('all to show the same', (states) => {
-        if (states.some(([, state]) => state === undefined)) return false;
-        const shown = states
-          .map(([, state]) => JSON.stringify(agreed(state!)))
-          .filter((text) => text !== undefined);
-        return shown.length >= servers && new Set(shown).size === 1;
-      });
-    } finally {
-      await cluster.end();
-      // The next protocol may have files of the same names.
-      rmSync(join(place.folder, 'data'), { recursive: true });
-    }
-  });
+        // The restarted server has caught up.
+        await cluster.until('all to show the same', (states) => {
+          if (states.some(([, state]) => state === undefined)) return false;
+          const shown = states
+            .map(([, state]) => JSON.stringify(agreed(state!)))
+            .filter((text) => text !== undefined);
+          return shown.length >= servers && new Set(shown).size === 1;
+        });
+      } finally {
+        await cluster.end();
+        // The next protocol may have files of the same names.
+        rmSync(join(place.folder, 'data'), { recursive: true });
+      }
+    },
+  );
 });
 
 function valuesOf(table: OptionTable, words: readonly string[] = []) {

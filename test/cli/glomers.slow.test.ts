@@ -1,6 +1,7 @@
 /** The Gossip Glomers, with their official commands but for a shorter time: a solution passes, and its typical mistake does not. */
 import { fileURLToPath } from 'node:url';
 import { expect, test } from 'vitest';
+import { forRelease } from '../release.ts';
 import { workplace } from './skerry.ts';
 
 const { skerry, write } = workplace();
@@ -34,8 +35,18 @@ test.each([
     `-w unique-ids --time-limit 2 --rate 1000 --node-count 3 --availability total ${partition}`,
     'unique-ids',
   ],
-  ['3a', 'keeps messages', '-w broadcast --node-count 1 --time-limit 20 --rate 10', 'elements-kept'],
-  ['3b', 'passes messages on', '-w broadcast --node-count 5 --time-limit 5 --rate 10', 'elements-kept'],
+  ...forRelease([
+    '3a',
+    'keeps messages',
+    '-w broadcast --node-count 1 --time-limit 20 --rate 10',
+    'elements-kept',
+  ]),
+  ...forRelease([
+    '3b',
+    'passes messages on',
+    '-w broadcast --node-count 5 --time-limit 5 --rate 10',
+    'elements-kept',
+  ]),
   [
     '3c',
     'repeats messages',
@@ -43,7 +54,7 @@ test.each([
     'elements-kept',
   ],
   ['4', 'counter', `-w g-counter --node-count 3 --rate 100 --time-limit 2 ${partition}`, 'counters-agree'],
-  ['5a', 'own log', `${kafka} --node-count 1`, 'events-delivered'],
+  ...forRelease(['5a', 'own log', `${kafka} --node-count 1`, 'events-delivered']),
   ['5b and 5c', 'shared log', `${kafka} --node-count 2`, 'event-log'],
   [
     '6a',

@@ -41,13 +41,12 @@ const ofProtocols = [...catalogue.workloads.values()].flatMap((workload) => {
 });
 
 describe.each(ofProtocols)('the workload $type', ({ type, protocol, workload }) => {
-  test('with the strategies of a sweep', async () => {
-    const subject = await loaded({ protocol, workload: { type } });
-    const seeds = seedsOfStrategies(subject.scenario);
-    // A release tries every strategy everywhere. Otherwise the workloads take turns, and two cheap ones get all.
-    const turn = ofProtocols.findIndex((other) => other.type === type) % seeds.length;
-    await expectLaw(subject, type === 'cache' || type === 'lock' ? seeds : [seeds[turn]!]);
-  });
+  // A release tries every strategy everywhere, and otherwise two cheap workloads do.
+  if (isRelease || type === 'cache' || type === 'lock')
+    test('with the strategies of a sweep', async () => {
+      const subject = await loaded({ protocol, workload: { type } });
+      await expectLaw(subject, seedsOfStrategies(subject.scenario));
+    });
 
   test('with faults of the clients', async () => {
     const options = 'concurrency' in workload.options ? { concurrency: 3 } : {};

@@ -2,6 +2,7 @@
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { sweep } from '../../sim/sweep/runner/sweep.ts';
 import { WorkerPool } from '../../sim/sweep/runner/worker-pool.ts';
+import { isRelease } from '../release.ts';
 import { essence, loadedNamed, outcomeOf, scenarioNames, shortened } from './runs.ts';
 
 const pool = new WorkerPool();
@@ -9,7 +10,10 @@ afterAll(() => pool.close());
 
 const seeds = ['1', '2', '3', '4'];
 
-describe.each(scenarioNames)('%s', async (name) => {
+/** A release has further scenarios of Raft. */
+const names = isRelease ? scenarioNames : ['raft/overthrow', 'zoo/raft-forgets-vote'];
+
+describe.each(names)('%s', async (name) => {
   const loaded = await loadedNamed(name);
   const scenario = shortened(loaded.scenario);
   const once = async (seed: string) => essence(await outcomeOf(scenario, seed));

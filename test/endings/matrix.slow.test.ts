@@ -76,12 +76,18 @@ const restarts = {
 const allowsReadBack = (system: System, way: Way) =>
   way === 'protocol' || way === 'functions' || system === 'lock';
 
+const isSlow = (way: Way) => way === 'Go' || way === 'executable';
+
+/** Outside a release, Go and executables only get one ailment for each verdict. Their clients are those of HTTP, which gets all. */
+const isTried = (way: Way, ailment: string) =>
+  isRelease || !isSlow(way) || ['healthy', 'hanging', 'forgetful'].includes(ailment);
+
 /**
- * Go and executables are slow. For them, the store restarts while clients work, and the lock at the very end. The remaining combination
+ * For Go and executables, the store restarts while clients work, and the lock at the very end. The remaining combination
  * has the same client as with HTTP, and the same restart as their store.
  */
 const isRepetition = (system: System, way: Way, restart: object) =>
-  (way === 'Go' || way === 'executable') && system === 'lock' && !('readBack' in restart);
+  isSlow(way) && system === 'lock' && !('readBack' in restart);
 
 async function expectPass(scenario: object) {
   const options = { seeds: 1, jobs: 0, twice: false, shrink: false };
@@ -115,13 +121,16 @@ for (const way of Object.keys(files) as Way[]) {
               : ['lease'];
 
         describe(`a ${system} that restarts ${when}`, () => {
-          test.each(['healthy', 'slow'])('passes if it is %s', async (ailment) => {
-            expect((await expectPass(ailing(ailment))).progress).toMatchObject({ is: 'held' });
-          });
+          test.each(['healthy', 'slow'].filter((ailment) => isTried(way, ailment)))(
+            'passes if it is %s',
+            async (ailment) => {
+              expect((await expectPass(ailing(ailment))).progress).toMatchObject({ is: 'held' });
+            },
+          );
 
           const partial =
             'readBack' in restart ? [] : ['third-errors', 'third-hangs', 'most-refused', 'dies-later'];
-          test.each(['read-only', 'stuck', 'hanging', ...partial])(
+          test.each(['read-only', 'stuck', 'hanging', ...partial].filter((ailment) => isTried(way, ailment)))(
             'fails progress with the ailment %s',
             async (ailment) => {
               // Of the seeds of other scenarios, only some watch the system for long enough.
@@ -141,11 +150,12 @@ for (const way of Object.keys(files) as Way[]) {
             },
           );
 
-          test('misses a tight bound only if it is slow', async () => {
-            const checks = [...safety, { progress: { within: '1500ms' } }];
-            await expectPass({ ...ailing('healthy'), checks });
-            expect(await checksFailedBy({ ...ailing('slow'), checks })).toEqual(['progress']);
-          });
+          if (isTried(way, 'slow'))
+            test('misses a tight bound only if it is slow', async () => {
+              const checks = [...safety, { progress: { within: '1500ms' } }];
+              await expectPass({ ...ailing('healthy'), checks });
+              expect(await checksFailedBy({ ...ailing('slow'), checks })).toEqual(['progress']);
+            });
 
           test('fails a safety check if it is forgetful', async () => {
             expect(await checksFailedBy(ailing('forgetful'))).toEqual([expect.toBeOneOf(safety)]);

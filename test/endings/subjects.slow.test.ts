@@ -3,6 +3,7 @@ import { fileURLToPath } from 'node:url';
 import { expect, test } from 'vitest';
 import type { ScenarioValue } from '../../sim/main.ts';
 import { firstViolation } from '../first-violation.ts';
+import { onceUnlessRelease } from '../release.ts';
 import { check } from '../results.ts';
 
 test('a sweep is inconclusive if none of its checks has a subject', async () => {
@@ -19,12 +20,13 @@ test('a sweep is inconclusive if none of its checks has a subject', async () => 
 });
 
 test('a time to settle is kept even if it equals the default, and a longer wait leaves a warning with its length', async () => {
-  const sweepWith = (written: unknown) => {
+  const sweepWith = (written: unknown, ...set: string[]) => {
     const options = { invalidation: 'writers', ttl: '1h' };
     const scenario = { protocol: 'caching', options, nemesis: { faults: ['packet'] }, checks: [written] };
-    return check(scenario as ScenarioValue, { seed: '24+clients', shrink: false });
+    return check(scenario as ScenarioValue, { seed: '24+clients', shrink: false, set, ...onceUnlessRelease });
   };
-  expect((await sweepWith({ 'cache-coherent': { settle: '10m' } })).verdict).toBe('failed');
+  // An expected failure is not recorded.
+  expect((await sweepWith({ 'cache-coherent': { settle: '10m' } }, 'expect=failed')).verdict).toBe('failed');
   const { verdict, outcomes } = await sweepWith('cache-coherent');
   expect([verdict, outcomes[0]!.violations]).toMatchObject([
     'passed',

@@ -1,7 +1,7 @@
 /** Anomalies that real servers show under load also occur in simulations, and their fixes hold. The same program runs against both. */
 import { describe, expect, test } from 'vitest';
 import { hasServers, withoutServers } from '../programs/databases/servers.ts';
-import { repetitions } from '../release.ts';
+import { isRelease, repetitions } from '../release.ts';
 import { assertBody } from '../results.ts';
 import { hasPackages, inPackages, withoutPackages } from './installed.ts';
 
@@ -21,6 +21,8 @@ const cases = [
   ...(await namesOf('postgres')).map((name) => ['postgres', name] as const),
   ...(await namesOf('redis')).map((name) => ['redis', name] as const),
 ];
+/** A release runs them all. */
+const chosen = cases.filter((_, at) => isRelease || at % 3 === 0);
 
 async function occurrences(service: Service, name: string, variant: 'broken' | 'fixed'): Promise<number> {
   const app = {
@@ -39,7 +41,7 @@ async function occurrences(service: Service, name: string, variant: 'broken' | '
 }
 
 describe.skipIf(!hasPackages || !hasServers)(`anomalies (${withoutPackages}; ${withoutServers})`, () => {
-  test.for(cases)('%s: %s, but not with the fix', async ([service, name]) => {
+  test.for(chosen)('%s: %s, but not with the fix', async ([service, name]) => {
     expect(await occurrences(service, name, 'broken')).toBeGreaterThan(0);
     expect(await occurrences(service, name, 'fixed')).toBe(0);
   });

@@ -6,6 +6,7 @@ import { World } from '../../sim/engine/world/world.ts';
 import { parsed, type Received } from '../../sim/http/messages.ts';
 import { RouteFinder } from '../../sim/http/routes/finder.ts';
 import { type ApplicationRoute, titleOf } from '../../sim/http/routes/route.ts';
+import { forRelease } from '../release.ts';
 import { assertBody } from '../results.ts';
 import { hasPackages, inPackages, withoutPackages } from './installed.ts';
 
@@ -60,7 +61,7 @@ describe.skipIf(!hasPackages)(`the routes of a running program (${withoutPackage
   });
 
   // `web/test/init/learn/learning.slow.test.ts` reads the routes of Express, too.
-  for (const name of ['express', 'express-4'])
+  for (const name of ['express', ...forRelease('express-4')])
     test(`${name} has nested routers, a document with a wrong base, and a hidden sign-up`, async () => {
       const { routes, sources } = await findIn('./express.js', name);
       expect(sources).toContain('Express');

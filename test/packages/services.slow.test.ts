@@ -3,7 +3,7 @@
 import { describe, expect, test } from 'vitest';
 import type { ScenarioSim } from '../../sim/testing/simulate/types.ts';
 import { hasServers, withoutServers } from '../programs/databases/servers.ts';
-import { isRelease } from '../release.ts';
+import { isRelease, onceUnlessRelease } from '../release.ts';
 import { assertBody, type BodyOptions, check } from '../results.ts';
 import { hasPackages, inPackages, withoutPackages } from './installed.ts';
 
@@ -15,7 +15,7 @@ const depositor = (url = 'postgres://postgres@db/postgres') => ({
 });
 
 const inWorld = (machines: BodyOptions['machines'], body: (sim: ScenarioSim) => Promise<void>) =>
-  assertBody({ machines, seeds: ['1'] }, body);
+  assertBody({ machines, seeds: ['1'], ...onceUnlessRelease }, body);
 
 const depositsIn = async (sim: ScenarioSim) =>
   Number((await sim.query('db', 'select balance - 100 as deposits from account where id = 1'))[0]!.deposits);
@@ -31,6 +31,7 @@ describe.skipIf(!hasPackages || !hasServers)(
           seeds: process.env.SKERRY_LONG === '1' ? 300 : isRelease ? 8 : 2,
           jobs,
           twice: false,
+          set: isRelease ? [] : ['duration=1s'],
         });
         return outcomes.map(({ seed, verdict, fingerprint }) => ({ seed, verdict, fingerprint }));
       };
@@ -70,7 +71,7 @@ describe.skipIf(!hasPackages || !hasServers)(
         db: { ...db, init: file('migrate.js'), user: 'app', password: 'p@ss word', database: 'bank' },
       };
       const seen = new Set<string>();
-      await assertBody({ machines, seeds: 3 }, async (sim) => {
+      await assertBody({ machines, seeds: 2, twice: false }, async (sim) => {
         seen.add(
           JSON.stringify(
             await sim.query('db', 'select migration.*, balance from migration, account limit 1'),

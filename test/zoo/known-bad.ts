@@ -1,4 +1,4 @@
-/** The bug of every known-bad protocol is found, by the expected check. */
+/** The bugs of known-bad protocols are found, each by the expected check. */
 
 import { describe, expect, test } from 'vitest';
 import { violationText } from '../../reports/words/anomalies/violation.ts';
@@ -16,9 +16,14 @@ const seedCount = seedsOf(500, 0);
 /** The sample has one in so many known-bad protocols. */
 const sampleOneIn = 12;
 
-/** Declares the tests of the sample that `npm test` runs, or those of all other known-bad protocols. */
+/** Whether every bug is searched for, and not only the sample and one for each check. `npm run pins` needs that, too. */
+const isComplete = isRelease || process.env.UPDATE_PINS === '1' || process.env.UPDATE_TRANSCRIPTS === '1';
+
+/** Declares the tests of the sample that `npm test` runs, or those of the other known-bad protocols. */
 export function testKnownBad(part: 'sample' | 'others'): void {
-  const chosen = knownBad.filter((_, index) => (index % sampleOneIn === 0) === (part === 'sample'));
+  const chosen = knownBad.filter((bad, index) =>
+    index % sampleOneIn === 0 ? part === 'sample' : part === 'others' && (isComplete || ofEachCheck.has(bad)),
+  );
   test('there are known-bad protocols', () => expect(knownBad.length).toBeGreaterThan(60));
   for (const bad of chosen) describe(bad.name, () => testBugOf(bad));
 }
@@ -26,11 +31,14 @@ export function testKnownBad(part: 'sample' | 'others'): void {
 /** The check that finds a bug, or the name of the bug if its scenario leaves that open. */
 const checkOf = ({ name, scenario: { expect } }: Loaded): string => ('by' in expect && expect.by) || name;
 
-/** One bug for each check. The others repeat the explanation of that check's violations, so only a release records and explains them. */
-const explained = new Set(new Map(knownBad.map((bad) => [checkOf(bad), bad])).values());
+const ofEachCheck = new Set(new Map(knownBad.map((bad) => [checkOf(bad), bad])).values());
+
+/** Recording and explaining these takes several seconds each. */
+const longRuns = /^zoo\/(coordination|events|hlc|leaderless|shards|shipping)-/;
 
 function testBugOf(bad: Loaded): void {
-  const isExplained = isRelease || explained.has(bad);
+  // Further bugs of a check repeat the explanation of its violations.
+  const isExplained = isRelease || (ofEachCheck.has(bad) && !longRuns.test(bad.name));
   /** The first run that fails, without its record, which is large. */
   const first = once(async () => {
     const { record, ...outcome } = await pinnedRun(bad, isExplained ? 'full' : 'lean');

@@ -1,4 +1,4 @@
-/** Every scenario that comes with skerry gets the verdict that it expects from `skerry run`, with its pinned seeds and one more. */
+/** The scenarios that come with skerry get the verdicts that they expect from `skerry run`, with their pinned seeds and one more. */
 import { readFileSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { expect, test } from 'vitest';
@@ -17,11 +17,14 @@ const hasPinnedBug = (name: string, file: string) =>
 // Those that need other people's packages or servers are run in `test/packages`.
 const names = (await builtInScenarios())
   .filter(({ name }) => !name.startsWith('packages/'))
-  // `known-bad.ts`, `faults.slow.test.ts` and `pins.slow.test.ts` already find each of these bugs.
+  // `known-bad.ts`, `faults.slow.test.ts` and `pins.slow.test.ts` already find these bugs.
   .filter(({ name, file }, index) => isRelease || !hasPinnedBug(name, file) || index % 40 === 0)
   .map(({ name }) => name);
 
-test.each(names)('%s', async (name) => {
+/** Only a release runs them all. `one-line.slow.test.ts` sweeps every protocol. */
+const spread = names.filter((_, at) => isRelease || at % 7 === 0);
+
+test.each(spread)('%s', async (name) => {
   // The scenarios take turns with the strategies. A single short run may show too little, and only a count of seeds lets the sweep go on then.
   const seed = 1 + (names.indexOf(name) % 8);
   const sweep = (seeds: string) => {

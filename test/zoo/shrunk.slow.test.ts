@@ -52,8 +52,8 @@ async function shrunkFailure(loaded: Loaded) {
   return verdictWith;
 }
 
-/** These test the same as the others, but their runs are long. */
-const costly = /events-|shards-|leaderless-|tcc-/;
+/** These test the same as the others, but their runs are long. `saved-failures.slow.test.ts` shrinks those of the cache and the lock, too. */
+const costly = /cache-|coordination-|discovery-|events-|leaderless-|lock-|primary-|shards-|tcc-/;
 const chosen = ofEachFamily.filter((name) => isRelease || !costly.test(name));
 
 test.each(isLong ? knownBad.map(({ name }) => name) : chosen)('%s', async (name) => {

@@ -109,12 +109,26 @@ const raft = (await load({ protocol: 'raft' })).scenario;
 /** A strategy that does not apply mostly falls back on random faults, in a long run. */
 const tried = strategies.filter((strategy) => isRelease || strategy.appliesTo(raft));
 
+const aimedAt: Partial<Record<keyof Assumptions, string>> = {
+  majorityUp: 'crashes',
+  clientsStayUp: 'clients',
+  sequentialClients: 'clients',
+  steadyClocks: 'clocks',
+  maxDrift: 'clocks',
+  maxSkew: 'clocks',
+  maxOutage: 'outages',
+};
+
 describe.each(Object.keys(laws) as (keyof Assumptions)[])('%s', (name) => {
-  test('binds every strategy and the final faults', async () => {
+  test('binds the strategies and the final faults', async () => {
     const seeds = tried.flatMap((strategy, place) =>
       Array.from({ length: seedsPerStrategy }, (_, at) => parseSeed(`${100 * at + place}+${strategy.name}`)),
     );
-    expect(await breaking(name, seeds)).toEqual([]);
+    // A release tries every pair. Otherwise each assumption gets every third strategy, and the one that aims at what it bounds.
+    const turn = Object.keys(laws).indexOf(name);
+    const isChosen = ({ strategy }: Seed, at: number) =>
+      isRelease || at % 3 === turn % 3 || aimedAt[name] === strategy.name;
+    expect(await breaking(name, seeds.filter(isChosen))).toEqual([]);
   });
 
   test('binds a strategy that ignores it', async () => {

@@ -9,6 +9,7 @@ import { catalogue } from '../../../scenarios/catalogue.ts';
 import { buildFinding, type Protocol, parseScenario, shrink, type Trial } from '../../../sim/engine/index.ts';
 import { progressBoundUs } from '../../../sim/engine/scenario/progress-bound.ts';
 import { runGuarded } from '../../../sim/sandbox/harness/guarded.ts';
+import { forRelease } from '../../release.ts';
 
 /** Shrinks the first seed that fails. The budget is a fiftieth of the usual one. */
 async function shrunkWith(protocol: Protocol, text: string) {
@@ -29,8 +30,10 @@ async function shrunkWith(protocol: Protocol, text: string) {
   return { shrunk, steps: buildFinding(scenario, outcome, planted, shrunk).counterexample!.steps };
 }
 
-test.each<[string, Protocol, workload: string, entriesByHand: number]>([
-  [
+type Stall = [string, Protocol, workload: string, entriesByHand: number];
+
+test.each<Stall>([
+  ...forRelease<Stall>([
     'Raft elects nobody after its first leader',
     raftWith({
       decideVote: (voter, candidate, request) => {
@@ -40,7 +43,7 @@ test.each<[string, Protocol, workload: string, entriesByHand: number]>([
     }),
     'kv',
     1,
-  ],
+  ]),
   ['a participant in doubt asks nobody', twoPhaseCommitWith({ whomToAsk: () => [] }), 'transfer', 2],
   [
     'a lock can be neither released nor expire',

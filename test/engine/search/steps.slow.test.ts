@@ -12,7 +12,7 @@ import { listStrategies, seedsBetween } from '../../../sim/engine/search/seeds.t
 import { loadScenario, type Protocol, sweep, type Workload } from '../../../sim/main.ts';
 import { runGuarded } from '../../../sim/sandbox/harness/guarded.ts';
 import { Profiles } from '../../profiles.ts';
-import { repetitions } from '../../release.ts';
+import { forRelease, isRelease, repetitions } from '../../release.ts';
 import { subject } from './production/runs.ts';
 
 const raft = { ...builtIn };
@@ -172,7 +172,7 @@ describe('changes of the members', () => {
 });
 
 describe('branches', () => {
-  test.each(['raft-members', 'memcache', 'locks', 'commit'])(
+  test.each(['memcache', 'locks', ...forRelease('raft-members', 'commit')])(
     'of %s are repeated by their plans',
     async (name) => {
       const { scenario, catalogue } = await loaded(`${deep}/${name}.yaml`);
@@ -201,9 +201,10 @@ describe('branches', () => {
       return (await sweep(figure8, { seeds, effort: effortDefault, branches: true, bail: true, jobs }))
         .outcomes;
     };
-    const [alone, together] = [await search(1), await search(2)];
+    const alone = await search(1);
     expect(alone.at(-1)!.violations[0]?.check).toBe('leader-completeness');
     expect(alone.some(({ seed }) => isBranch(seed))).toBe(true);
-    expect(together.map(({ seed }) => seed)).toEqual(alone.map(({ seed }) => seed));
+    // `sweep-workers.slow.test.ts` compares the branches of a smaller sweep.
+    if (isRelease) expect((await search(2)).map(({ seed }) => seed)).toEqual(alone.map(({ seed }) => seed));
   }, 300_000);
 });

@@ -2,6 +2,7 @@
 
 import { fileURLToPath } from 'node:url';
 import { describe } from 'vitest';
+import { isRelease } from '../../release.ts';
 import { type Service, testService } from './services.ts';
 
 const api = 'http://api:8080';
@@ -54,4 +55,9 @@ const services: Readonly<Record<string, Service>> = {
 
 const folder = fileURLToPath(new URL('fixtures/services', import.meta.url));
 
-describe.each(Object.entries(services))('%s', (_, service) => testService(folder, service));
+/** Only a release has several shapes whose defects fail the same check. */
+const chosen = Object.entries(services).filter(
+  ([, service]) => isRelease || service === Object.values(services).find(({ by }) => by === service.by),
+);
+
+describe.each(chosen)('%s', (_, service) => testService(folder, service));

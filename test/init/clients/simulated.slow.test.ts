@@ -5,6 +5,7 @@ import { exitCodes } from '../../../sim/cli/exit.ts';
 import type { ClientProgram } from '../../../sim/init/clients/client-program.ts';
 import type { ClientType } from '../../../sim/init/cluster/scenario-text.ts';
 import { workplace } from '../../cli/skerry.ts';
+import { forRelease } from '../../release.ts';
 import { blankClient, canRun, edited, filledIn, isLong, type Owner, owners } from './filled.ts';
 
 const { write, skerry } = workplace();
@@ -30,7 +31,12 @@ const inconclusiveWith = (text: string) => ({
   text: expect.stringContaining(text),
 });
 
-for (const owner of [owners.javascript, owners.go, owners.python, owners.rust, owners.java, owners.cpp])
+// `lines.slow.test.ts` drives the client of every language, and `test/programs/go/programs.slow.test.ts` simulates one in Go.
+for (const owner of [
+  owners.javascript,
+  owners.python,
+  ...forRelease<Owner>(owners.go, owners.rust, owners.java, owners.cpp),
+])
   describe.skipIf(!canRun(owner))(`${owner.name} (needs ${owner.tool})`, () => {
     // Over pipes, every language shows that a blank ends the client.
     if (isLong || owner === owners.javascript || owner === owners.python)

@@ -8,7 +8,7 @@ import { runGuarded } from '../../../sim/sandbox/harness/guarded.ts';
 import { firstViolation } from '../../first-violation.ts';
 import { loadInput } from '../../load.ts';
 import { Profiles } from '../../profiles.ts';
-import { onceUnlessRelease } from '../../release.ts';
+import { forRelease, onceUnlessRelease } from '../../release.ts';
 import { check } from '../../results.ts';
 
 const fixture = (name: string) => fileURLToPath(new URL(`fixtures/${name}.js`, import.meta.url));
@@ -111,7 +111,7 @@ describe('the set-up of a cluster', () => {
 
   test.each([
     ['a program, for client programs', client()],
-    ['a program, for requests', http(join())],
+    ...forRelease(['a program, for requests', http(join())]),
     ['requests', http(['n1', 'n2', 'n3'].map((server) => `POST http://${server}/join`))],
   ])('by %s ends before clients and faults begin, and a plan repeats it', async (_, workload) => {
     const given = { machines, workload, nemesis: { faults: ['partition', 'pause'] } };

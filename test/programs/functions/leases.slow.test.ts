@@ -6,13 +6,14 @@ import { stepText } from '../../../reports/words/counterexample.ts';
 import { leaseHint, leaseLines } from '../../../reports/words/leases.ts';
 import type { Finding, ScenarioValue } from '../../../sim/main.ts';
 import { loadCommands, readWriteSetOf } from '../../../sim/programs/databases/redis/read-write-set.ts';
+import { forRelease, onceUnlessRelease } from '../../release.ts';
 import { check } from '../../results.ts';
 
 const fixture = (name: string) => fileURLToPath(new URL(`fixtures/${name}.js`, import.meta.url));
 
 const sweep = (BUG: string, more: object, options: Parameters<typeof check>[1] = { seed: '1' }) => {
   const machines = { store: fixture('lease-store'), w: { run: fixture('lease'), count: 2, env: { BUG } } };
-  return check({ machines, ...more } as ScenarioValue, { shrink: false, ...options });
+  return check({ machines, ...more } as ScenarioValue, { shrink: false, ...onceUnlessRelease, ...options });
 };
 
 const kindsIn = ({ outcomes }: Awaited<ReturnType<typeof sweep>>) => [
@@ -28,8 +29,8 @@ const searched = {
 
 test.each([
   ['renew or take', 'unnoticed loss'],
-  ['renew any', 'unnoticed loss'],
-  ['free any', 'stale release'],
+  ...forRelease(['renew any', 'unnoticed loss']),
+  ...forRelease(['free any', 'stale release']),
   ['free in two steps', 'stale release'],
   ['late token', 'stale token'],
 ])('the default seeds find a lease with the bug "%s": %s', async (bug, kind) => {

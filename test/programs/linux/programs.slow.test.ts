@@ -11,6 +11,7 @@ import { descendantsOf } from '../../bench/process-tree.ts';
 import { beginLiveRun, serving } from '../../cli/live-page.ts';
 import { failureIn, workplace } from '../../cli/skerry.ts';
 import { hasPackages } from '../../packages/installed.ts';
+import { isRelease } from '../../release.ts';
 import { hasServers } from '../databases/servers.ts';
 import { canRunExecutables, canTrapCpuid, withoutExecutables } from './executables.ts';
 
@@ -343,14 +344,16 @@ describe.skipIf(!canRunExecutables)(`executables (${withoutExecutables})`, () =>
     });
   });
 
-  test.skipIf(!hasPackages || !hasServers)(
-    'Redis Sentinel loses an acknowledged write (needs Redis and the published packages)',
-    { timeout: 600_000 },
-    async () => {
-      cpSync('examples/sentinel', join(folder, 'sentinel'), { recursive: true });
-      symlinkSync(resolve('scenarios/packages/node_modules'), join(folder, 'sentinel/node_modules'));
-      const { report } = await reported('run', 'sentinel', '--bail', '--no-shrink');
-      expect(report.findings.map(({ violations }) => violations[0]!.check)).toEqual(['linearizable']);
-    },
-  );
+  // `faults.slow.test.ts` has another published server.
+  if (isRelease)
+    test.skipIf(!hasPackages || !hasServers)(
+      'Redis Sentinel loses an acknowledged write (needs Redis and the published packages)',
+      { timeout: 600_000 },
+      async () => {
+        cpSync('examples/sentinel', join(folder, 'sentinel'), { recursive: true });
+        symlinkSync(resolve('scenarios/packages/node_modules'), join(folder, 'sentinel/node_modules'));
+        const { report } = await reported('run', 'sentinel', '--bail', '--no-shrink');
+        expect(report.findings.map(({ violations }) => violations[0]!.check)).toEqual(['linearizable']);
+      },
+    );
 });

@@ -4,6 +4,7 @@ import type { Locator, Page } from 'playwright-core';
 import { describe, expect, test } from 'vitest';
 import { playgroundOf } from '../../../sim/sweep/load/playground.ts';
 import { root } from '../../determinism/runs.ts';
+import { isRelease } from '../../release.ts';
 import { accessibilityProblems, browserPath, fingerprintOn, pages, playgroundText } from './browser.ts';
 
 const guide = readFileSync(`${root}docs/guides/teaching.md`, 'utf8');
@@ -134,21 +135,23 @@ describe.skipIf(browserPath === undefined)(
   () => {
     const { save, open } = pages();
 
-    test.each(Object.entries(recipes))(
-      'a lecturer shows the classic failure of %s',
-      async (words, perform) => {
-        expect(guide).toContain(`| \`${words}\` |`);
-        const [protocol = '', ...set] = words.split(' --set ');
-        const loading = await playgroundOf(protocol, set);
-        if (!loading.ok) throw new Error(JSON.stringify(loading.problems));
-        const text = await playgroundText(loading.loaded, '1');
-        const { page, complaints } = await open(save(text), { ...screen, isStill: true });
-        await fingerprintOn(page);
-        await perform(new Lecturer(page));
-        expect(await page.locator('.by-hand li').count()).toBeLessThanOrEqual(actionsMax);
-        expect(await accessibilityProblems(page)).toEqual([]);
-        expect(complaints).toEqual([]);
-      },
+    // `cluster.slow.test.ts` and `test/cli/play-live.slow.test.ts` pause machines, cut links and delay messages, too.
+    const chosen = Object.entries(recipes).filter(
+      ([words]) => isRelease || /^(raft|transactions)/.test(words),
     );
+
+    test.each(chosen)('a lecturer shows the classic failure of %s', async (words, perform) => {
+      expect(guide).toContain(`| \`${words}\` |`);
+      const [protocol = '', ...set] = words.split(' --set ');
+      const loading = await playgroundOf(protocol, set);
+      if (!loading.ok) throw new Error(JSON.stringify(loading.problems));
+      const text = await playgroundText(loading.loaded, '1');
+      const { page, complaints } = await open(save(text), { ...screen, isStill: true });
+      await fingerprintOn(page);
+      await perform(new Lecturer(page));
+      expect(await page.locator('.by-hand li').count()).toBeLessThanOrEqual(actionsMax);
+      expect(await accessibilityProblems(page)).toEqual([]);
+      expect(complaints).toEqual([]);
+    });
   },
 );

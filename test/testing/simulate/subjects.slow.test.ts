@@ -1,4 +1,4 @@
-/** The default effort passes each correct subject, and finds each planted bug. */
+/** The default effort finds each planted bug. Each correct subject passes: with that effort for a release, and otherwise with fewer seeds. */
 import { describe, expect, test } from 'vitest';
 import { installWrappers } from '../../../sim/sandbox/guards/guards.ts';
 import { currentTest } from '../../../sim/testing/current-test.ts';
@@ -6,13 +6,16 @@ import { callingLocation } from '../../../sim/testing/location.ts';
 import { caseOf } from '../../../sim/testing/simulate/search.ts';
 import { prepare } from '../../../sim/testing/simulate/simulate.ts';
 import { hasPackages, inPackages, withoutPackages } from '../../packages/installed.ts';
+import { forRelease, isRelease } from '../../release.ts';
 import { Lab } from './lab.ts';
 import { type Subject, subjects } from './subjects.ts';
 
 function testsOf(load: () => Promise<Subject>): void {
   test('the correct one passes', async () => {
     const { options, body } = await load();
-    await expect(new Lab().simulate(options, body(false))).resolves.toBeUndefined();
+    await expect(
+      new Lab().simulate({ ...options, ...(!isRelease && { seeds: 12 }) }, body(false)),
+    ).resolves.toBeUndefined();
   });
 
   test('the faulty one fails, and does so again from its file', async () => {
@@ -38,7 +41,7 @@ function testsOf(load: () => Promise<Subject>): void {
 
 describe.each(Object.entries(subjects))('%s', (_, subject) => testsOf(async () => subject));
 
-describe.skipIf(!hasPackages).each(['automerge', 'bentocache', 'redlock'])(
+describe.skipIf(!hasPackages).each(['redlock', ...forRelease('automerge', 'bentocache')])(
   `%s (${withoutPackages})`,
   (name) =>
     testsOf(() => {

@@ -6,6 +6,7 @@ import { join, resolve } from 'node:path';
 import { afterAll, describe, expect, test } from 'vitest';
 import { hasPackages, withoutPackages } from '../../../test/packages/installed.ts';
 import { hasServers, withoutServers } from '../../../test/programs/databases/servers.ts';
+import { forRelease } from '../../../test/release.ts';
 import { checkLabels } from './hammer/labels.ts';
 import { writeService } from './scenario.ts';
 import { parseSpec } from './spec.ts';
@@ -35,9 +36,9 @@ describe.skipIf(!hasServers || !hasPackages)(
     });
 
     test.each([
-      ['shipment:one-statement+envelope', 'passed'],
+      ...forRelease(['shipment:one-statement+envelope', 'passed']),
       ['balance:row-lock+audit-log', 'passed'],
-      ['seat:mutex@replicas', 'found'],
+      ...forRelease(['seat:mutex@replicas', 'found']),
       ['transfer:two-statements@crashes', 'found'],
     ])('skerry gives the right verdict for %s', { timeout: 330_000 }, async (name, outcome) => {
       const measurement = await sweepOf(name, 300);

@@ -6,6 +6,7 @@ import { beforeAll, describe, expect, test } from 'vitest';
 import { workplace } from '../../../test/cli/skerry.ts';
 import { hasPackages, inPackages, withoutPackages } from '../../../test/packages/installed.ts';
 import { hasServers, withoutServers } from '../../../test/programs/databases/servers.ts';
+import { forRelease } from '../../../test/release.ts';
 
 const { folder, write, skerry } = workplace();
 const run = (file: string, ...more: string[]) => skerry('run', file, '--seeds', '1', '--no-shrink', ...more);
@@ -117,12 +118,13 @@ ${more}`,
     );
   const drains = 'invariants: { the queue drains: { run: ./rules.mjs#drains, when: after-recovery } }';
 
-  test.each([
-    [
+  test.each<[string, string, RegExp]>([
+    // The last test has this worker, too.
+    ...forRelease<[string, string, RegExp]>([
       'gives up after one failed attempt to reconnect',
       'ATTEMPTS: 1',
       /is reset .*, and then a new connection from worker to redis is/,
-    ],
+    ]),
     [
       'goes on without a connection',
       'GOES_ON: yes',

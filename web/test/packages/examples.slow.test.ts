@@ -22,12 +22,11 @@ import { commandsOf, fencesOf } from '../../../test/reports/fences.ts';
 import { v8Flags } from '../../../test/v8-flags.ts';
 import { wording } from '../wording.ts';
 
-/** Its searches take minutes. CI only runs the first one up to its first finding, and `http/recovery.slow.test.ts` takes a smaller saga through the rest. */
-const saga = 'order-saga';
-
-/** A search with a single random run. A job that is retried needs no second client, whose collisions would take most of the time. */
-const briefly = (line: string, name: string) =>
-  line.replace(/--seeds \d+/, name === 'bullmq-worker' ? '--seeds 1 --set workload.clients=1' : '--seeds 1');
+/**
+ * The searches of each example take minutes, so only a release follows all READMEs. `http/recovery.slow.test.ts` has a smaller saga and a
+ * smaller worker.
+ */
+const isFollowed = (name: string) => isRelease || name === 'fastify-drizzle';
 
 const jsonIn = (file: string) => JSON.parse(readFileSync(file, 'utf8'));
 const { folder } = workplace();
@@ -62,6 +61,7 @@ describe.each(readdirSync('web/examples').filter((name) => existsSync(`web/examp
     const [install, ...commands] = commandsOf(
       fencesOf(readFileSync(`web/examples/${name}/README.md`, 'utf8')),
     );
+    const searches = commands.filter(({ line }) => line.startsWith('npm test'));
 
     test('asks for the versions that are tested, and takes skerry from its tarball', () => {
       const { dependencies, devDependencies } = jsonIn(`web/examples/${name}/package.json`);
@@ -71,6 +71,14 @@ describe.each(readdirSync('web/examples').filter((name) => existsSync(`web/examp
       expect(install!.line).toBe(`npm install --save-dev ./skerry-${jsonIn('package.json').version}.tgz`);
     });
 
+    test('has a fix that applies, and the same search before and after it', () => {
+      const copy = installedCopy(name, `${name}-patched`);
+      expect(run('git init && git apply fix.patch', copy).status).toBe(0);
+      expect(searches.map(({ line }) => line)).toEqual([searches[0]!.line, searches[0]!.line]);
+    });
+
+    if (!isFollowed(name)) return;
+
     test.runIf(hasPackages && hasServers)(
       `fails, and passes with its fix (${withoutPackages}; ${withoutServers})`,
       { timeout: 900_000 },
@@ -78,16 +86,9 @@ describe.each(readdirSync('web/examples').filter((name) => existsSync(`web/examp
         const copy = installedCopy(name);
         // Below the root of a repository, git would silently skip a patch that has a "diff --git" header.
         expect(run('git init', folder).status).toBe(0);
-        const searches = commands.filter(({ line }) => line.startsWith('npm test'));
-        expect(searches.map(({ line }) => line)).toEqual([searches[0]!.line, searches[0]!.line]);
-        if (name === saga && !isRelease) {
-          const { status, stdout } = run(`${searches[0]!.line} --bail`, copy);
-          expect([status, stdout]).toEqual([1, expect.stringContaining('Repeated effect')]);
-          return expect(run('git apply fix.patch', copy).status).toBe(0);
-        }
         for (const command of commands) {
           const { status, stdout, stderr } = run(
-            isRelease ? command.line : briefly(command.line, name),
+            isRelease || !searches.includes(command) ? command.line : `${command.line} --seeds 1 --no-shrink`,
             copy,
           );
           expect(status, stdout + stderr).toBe(command === searches[0] ? 1 : 0);

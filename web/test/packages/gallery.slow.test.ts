@@ -28,11 +28,16 @@ const cases = [
   ['redlock-expiry/broken', 'redlock-expiry/fixed', 'a lock that was just acquired has not expired'],
 ] as const;
 
+/** Only a release runs the cases whose faults and libraries `test/packages` and `races.slow.test.ts` have, too. */
+const chosen = cases.filter(
+  ([broken]) => isRelease || !/^(write-skew|lock|cache-aside|dual-write)\//.test(broken),
+);
+
 const run = (name: string, options: AssertOptions) =>
   check(inPackages(`gallery/${name}.yaml`), { jobs: 0, shrink: false, twice: false, ...options });
 
 describe.skipIf(!hasPackages || !hasServers)(`the gallery (${withoutPackages}; ${withoutServers})`, () => {
-  test.for(cases)('%s fails, and %s passes', async ([broken, fixed, violated], { skip }) => {
+  test.for(chosen)('%s fails, and %s passes', async ([broken, fixed, violated], { skip }) => {
     skip(broken.startsWith('prisma') && !hasPrisma, withoutPrisma);
     const failing = await run(broken, { bail: true });
     expect(failing).toMatchObject({ verdict: 'failed', text: '' });

@@ -4,6 +4,7 @@ import { describe, expect, test } from 'vitest';
 import { hasPackages, inPackages, withoutPackages } from '../../../test/packages/installed.ts';
 import { hasServers, withoutServers } from '../../../test/programs/databases/servers.ts';
 import { projectOf } from '../../../test/programs/process/projects.ts';
+import { isRelease } from '../../../test/release.ts';
 import { sweepOf } from '../races/experiments.ts';
 
 /** A waiting job is replaced, and one that has been taken gives up its key. Without the lock, it may be taken between those two steps. */
@@ -39,7 +40,7 @@ const api = { API: '1' };
 /** The environment of each machine. The polls of an idle worker take most of the time of a sweep. */
 const layouts = {
   'has a machine of its own': { api, worker: { WORKER: '1', POLL_MS: '1000' } },
-  'reads before it writes': { api, worker: { WORKER: 'looks first' } },
+  ...(isRelease && { 'reads before it writes': { api, worker: { WORKER: 'looks first' } } }),
   "is in the API's process": { api: { ...api, WORKER: '1' } },
 };
 

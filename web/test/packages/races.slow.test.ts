@@ -9,7 +9,7 @@ import { callingThread } from '../../../sim/sweep/runner/perform.ts';
 import { loadInput } from '../../../test/load.ts';
 import { hasPackages, hasPrisma, withoutPackages, withoutPrisma } from '../../../test/packages/installed.ts';
 import { hasServers, withoutServers } from '../../../test/programs/databases/servers.ts';
-import { isRelease } from '../../../test/release.ts';
+import { forRelease, isRelease } from '../../../test/release.ts';
 import { reportPlugin } from '../../reports/plugin.ts';
 import { counterexampleOf } from '../counterexample.ts';
 import { wording } from '../wording.ts';
@@ -28,7 +28,13 @@ const cases = [...databaseCases, cacheCase];
 const patterns = [...new Set(cases.map(({ pattern }) => pattern))];
 const sourceOf = (module: string) =>
   readFileSync(inWebPackages(`races/${module}.js`), 'utf8').replace(/^export /gm, '');
-const libraries = ['pg', 'prisma', 'drizzle', 'typeorm', 'sequelize', 'knex'];
+/** `test/packages/clients.slow.test.ts` and `tasks.slow.test.ts` run the statements of further libraries. */
+const libraries = ['pg', 'typeorm', ...forRelease('prisma', 'drizzle', 'sequelize', 'knex')];
+/** A section only quotes the report of its first case. */
+const isQuoted = (race: RaceCase) => race === cases.find(({ pattern }) => pattern === race.pattern);
+
+/** `findings.slow.test.ts` has a case of each of these, too. */
+const namedElsewhere = ['check-then-act', 'deadlock', 'write skew', 'missing transaction'];
 
 /** Spells the digits of statuses and SQLSTATEs as letters, because `wording` erases numbers. */
 const wordingWithCodes = (text: string) =>
@@ -97,20 +103,22 @@ async function expectDamage(module: string, races: readonly RaceCase[]): Promise
 }
 
 describe.runIf(hasPackages && hasServers)(`races (${withoutPackages}; ${withoutServers})`, () => {
-  test.each(cases)('$name is reported as $pattern, in the words of its section', async (race) => {
-    const outcome = await run(raceScenario(race === cacheCase ? 'ioredis/broken' : 'pg/broken', [race]));
-    const violation = outcome.violations[0]!;
-    expect(counterexampleOf(outcome)?.pattern).toBe(race.pattern);
-    // A section only quotes the report of its first case.
-    if (race !== cases.find(({ pattern }) => pattern === race.pattern)) return;
-    expect(wordingWithCodes(quotes.get(race.pattern)!.report)).toContain(
-      wordingWithCodes(
-        requestHeadlineOf(violation, [reportPlugin])
-          ? violationText(violation, [reportPlugin])
-          : violation.message,
-      ),
-    );
-  });
+  test.each(cases.filter((race) => isRelease || (isQuoted(race) && !namedElsewhere.includes(race.pattern))))(
+    '$name is reported as $pattern, in the words of its section',
+    async (race) => {
+      const outcome = await run(raceScenario(race === cacheCase ? 'ioredis/broken' : 'pg/broken', [race]));
+      const violation = outcome.violations[0]!;
+      expect(counterexampleOf(outcome)?.pattern).toBe(race.pattern);
+      if (!isQuoted(race)) return;
+      expect(wordingWithCodes(quotes.get(race.pattern)!.report)).toContain(
+        wordingWithCodes(
+          requestHeadlineOf(violation, [reportPlugin])
+            ? violationText(violation, [reportPlugin])
+            : violation.message,
+        ),
+      );
+    },
+  );
 
   test('the changes that only look like fixes still do damage', async () => {
     const races = databaseCases.filter(({ name }) => sourceOf('pg/tempting').includes(`function ${name}(`));

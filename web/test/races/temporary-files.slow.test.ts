@@ -2,7 +2,7 @@
 
 import { fileURLToPath } from 'node:url';
 import { describe, expect, test } from 'vitest';
-import { isRelease } from '../../../test/release.ts';
+import { forRelease, isRelease } from '../../../test/release.ts';
 import { resultsOf } from '../../races/results.ts';
 import { fault, runOnly, sweepOf } from './experiments.ts';
 
@@ -24,10 +24,10 @@ const sweepWith = (...given: Parameters<typeof scenarioOf>) =>
 describe('a temporary file', () => {
   test.each([
     ['the next request overwrites it', {}],
-    ['it is in a folder, and the next request overwrites it', { FOLDER: 'data' }],
-    ['each request chooses a new name', { UNIQUE: '1', FLAG: 'wx' }],
+    ...forRelease(['it is in a folder, and the next request overwrites it', { FOLDER: 'data' }]),
+    ...forRelease(['each request chooses a new name', { UNIQUE: '1', FLAG: 'wx' }]),
     ['the next request copies another file over it', { COPY: 'COPYFILE_FICLONE' }],
-    ['the next request removes it first', { USE: 'remove', FLAG: 'wx' }],
+    ...forRelease(['the next request removes it first', { USE: 'remove', FLAG: 'wx' }]),
     ['the next request removes it if it exists', { USE: 'check', FLAG: 'wx' }],
     ['a request reads back what it has written itself', { USE: 'verify' }],
     ['a request lists the folder above its own', { USE: 'list', SUBFOLDER: 'drafts', FOLDER: 'data' }],
@@ -59,8 +59,8 @@ describe('a temporary file', () => {
 describe('a lock', () => {
   test.each([
     ['a file', { LOCK: 'file', STATUS: '500' }],
-    ['an empty file', { LOCK: 'empty', STATUS: '409' }],
-    ['a folder', { LOCK: 'folder', STATUS: '423' }],
+    ...forRelease(['an empty file', { LOCK: 'empty', STATUS: '409' }]),
+    ...forRelease(['a folder', { LOCK: 'folder', STATUS: '423' }]),
   ])('that is %s fails the sweep if nothing ever removes it', async (_, env) => {
     const { verdict, findings } = await sweepWith('lock-file', env);
     expect(verdict).toBe('failed');
@@ -71,7 +71,7 @@ describe('a lock', () => {
   });
 
   test.each([
-    ['the service removes it when it starts', { CLEARS: '1' }],
+    ...forRelease(['the service removes it when it starts', { CLEARS: '1' }]),
     ['the next request takes it over after ten minutes', { STALE_MS: '600000', STATUS: '409' }],
   ])('passes if %s', async (_, env) => {
     expect((await sweepWith('lock-file', env)).verdict).toBe('passed');

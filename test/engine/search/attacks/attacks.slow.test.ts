@@ -12,6 +12,7 @@ import type { ScenarioValue } from '../../../../sim/main.ts';
 import { runGuarded } from '../../../../sim/sandbox/harness/guarded.ts';
 import { loadInput } from '../../../load.ts';
 import { Profiles } from '../../../profiles.ts';
+import { isRelease } from '../../../release.ts';
 import { check } from '../../../results.ts';
 
 const fixture = (name: string) => fileURLToPath(new URL(`fixtures/${name}.js`, import.meta.url));
@@ -250,7 +251,8 @@ describe('attacks', () => {
         if (rounds > 0) effective.add(name);
       expect(Math.min(outcome.attacks!.failovers, outcome.writesUnderFaults!)).toBeGreaterThan(3);
       const plan = planOf(scenario, outcome);
-      expect(firstDifference(outcome, await run(seed, plan))).toBeUndefined();
+      if (isRelease || seed === '1+attacks')
+        expect(firstDifference(outcome, await run(seed, plan))).toBeUndefined();
       expect(formatScenario(plan, catalogue)).toMatch(/failover: .*server: n/s);
     }
     expect([...effective].sort()).toEqual([

@@ -7,6 +7,7 @@ import type { ScenarioValue } from '../../../../sim/main.ts';
 import { runGuarded } from '../../../../sim/sandbox/harness/guarded.ts';
 import { loadInput, loadScenario } from '../../../load.ts';
 import { Profiles } from '../../../profiles.ts';
+import { forRelease } from '../../../release.ts';
 
 async function load(name: string, ...set: string[]) {
   const file = name.includes('/') ? name : `tuning/${name}/scenario`;
@@ -34,12 +35,12 @@ test.each([
 
 test.each([
   ['abd', 'ack-before-sync', 2],
-  ['abd', 'tag-reused', 1],
+  ...forRelease(['abd', 'tag-reused', 1]),
   ['lease', 'wall-clock', 3],
-  ['queue', 'joins-behind', 16],
+  ...forRelease(['queue', 'joins-behind', 16]),
   ['queue', 'resumes-old-epoch', 2],
   ['viewstamped', 'checkpoint-without-clients', 1],
-  ['viewstamped', 'late-start-view', 2],
+  ...forRelease(['viewstamped', 'late-start-view', 2]),
 ])(
   'attacks on %s find %s, a plan repeats that, and the correct version passes',
   async (name, bug, likely) => {

@@ -12,12 +12,12 @@ afterEach(() => vi.restoreAllMocks());
 test.each(['steps', 'few'])('the strategy %s tries a new row', async (strategy) => {
   addFault(({ victim }) => build.pause(victim));
   const { scenario, catalogue } = (await loadInput({ protocol: 'raft', nodes: 3 }, {})).loaded;
-  const lines = [];
-  for (const seed of '123')
-    lines.push(
-      ...(await runGuarded(scenario, `${seed}+${strategy}`, catalogue, { record: 'full' })).record!.faults,
-    );
-  expect(lines.filter(({ forUs }) => forUs === 1234).map(({ fault }) => fault.kind)).toContain('pause');
+  const kinds: string[] = [];
+  for (let seed = 1; seed <= 3 && !kinds.includes('pause'); seed += 1) {
+    const { record } = await runGuarded(scenario, `${seed}+${strategy}`, catalogue, { record: 'full' });
+    kinds.push(...record!.faults.filter(({ forUs }) => forUs === 1234).map(({ fault }) => fault.kind));
+  }
+  expect(kinds).toContain('pause');
 });
 
 test('a new row leaves the seeds of steps alone if the scenario rules it out', async () => {

@@ -4,7 +4,7 @@ import { afterEach, describe, expect, test, vi } from 'vitest';
 import type { Outcome } from '../../../../sim/engine/index.ts';
 import { firstDifference, planOf } from '../../../../sim/engine/run/plan.ts';
 import { singleFaultSeed } from '../../../../sim/engine/search/seed.ts';
-import { isRelease } from '../../../release.ts';
+import { forRelease, isRelease } from '../../../release.ts';
 import { fixture, onlyFaults, phaseOf, resultOf, sessions } from './phase.ts';
 
 afterEach(() => vi.restoreAllMocks());
@@ -30,7 +30,11 @@ describe('clients', () => {
   test.each([
     ['cancelled call', 'leaves the answer to a cancelled call unread', { sequentialClients: true }],
     ['closed client', 'names a new session after its machine', { clientsStayUp: true }],
-    ['closed client', 'deletes the last write of a client that closes', { clientsStayUp: true }],
+    ...forRelease([
+      'closed client',
+      'deletes the last write of a client that closes',
+      { clientsStayUp: true },
+    ]),
   ])('a %s shows a store that %s, unless the scenario rules it out', async (fault, bug, assumes) => {
     onlyFaults(fault, 'long wait');
     expect(await resultOf(sessions(bug))).toBe('linearizable');
@@ -65,7 +69,7 @@ const catchUp = 'loss for good, after a catch-up from far behind';
 
 describe('members', () => {
   test.each([
-    ['sends no snapshot', 'progress'],
+    ...forRelease(['sends no snapshot', 'progress']),
     ['ignores the data of a snapshot', 'linearizable'],
   ])('a follower that is far behind shows a Raft that %s', async (bug, check) => {
     onlyFaults(catchUp);

@@ -7,7 +7,7 @@ import { singleFaultSeed } from '../../../../sim/engine/search/seed.ts';
 import { shrink } from '../../../../sim/engine/search/shrink/shrink.ts';
 import { singleFaultTable } from '../../../../sim/engine/search/strategies/single-faults/table.ts';
 import type { ScenarioValue } from '../../../../sim/main.ts';
-import { isRelease, onceUnlessRelease } from '../../../release.ts';
+import { forRelease, isRelease, onceUnlessRelease } from '../../../release.ts';
 import { check } from '../../../results.ts';
 import { fixture, onlyFaults, phaseOf, resultOf, store } from './phase.ts';
 
@@ -27,6 +27,11 @@ const gateways = (MOVES: string, more: object = {}) => ({
   ...more,
 });
 
+/** A client that never moves only uses the first gateway. */
+const oneGateway = gateways('never', {
+  machines: { db: { run: fixture('database') }, gateway1: { run: fixture('gateway') } },
+});
+
 test('every fault of the table is tried, and the plan of each run repeats it', async () => {
   // Synchronous file calls take no time, so the next test tries that fault.
   const elsewhere = ['stalled disk'];
@@ -43,6 +48,8 @@ test('every fault of the table is tried, and the plan of each run repeats it', a
     { machines: { n: fixture('log-store') }, workload: { type: 'kv' } },
     gateways('after any error'),
   ]) {
+    // A release tries every fault on both systems. The long wait shows which replicas may be lost.
+    if (!isRelease) onlyFaults('long wait', ...all.difference(tried));
     const { loaded, run } = await phaseOf(system, 'full');
     // Once every fault has been tried, the remaining parts only repeat them at other steps.
     for (let [part, parts] = [1, 1]; part <= parts && (isRelease || tried.size < all.size); part += 1) {
@@ -94,13 +101,13 @@ test('only the faults that the scenario allows are tried', async () => {
 
 test('clients are only hit if they run code of the system', async () => {
   onlyFaults('freeze');
-  expect(await triedOn(gateways('never'))).toContain('freeze at rest: the client is idle');
+  expect(await triedOn(oneGateway)).toContain('freeze at rest: the client is idle');
   expect(await triedOn(store())).not.toContain('freeze at rest: the client is idle');
 });
 
 test('a fault that has had no effect does not count as tried', async () => {
   onlyFaults('freeze');
-  const { machines, workload } = gateways('never');
+  const { machines, workload } = oneGateway;
   const outcomes = await (
     await phaseOf({ machines: { ...machines, unused: fixture('database') }, workload })
   ).play();
@@ -236,7 +243,8 @@ describe('a replica is lost for good', () => {
     expect(await losses(system)).toEqual([]);
   });
 
-  test.each([true, false])(
+  // `production/production.slow.test.ts` has the assumptions of further shrunk failures.
+  test.each([false, ...forRelease(true)])(
     'and the failure names the assumption that rules that out (shrunk: %s)',
     async (shrink) => {
       onlyFaults('reboot of all servers', 'loss for good');

@@ -7,6 +7,7 @@ import { parse } from 'yaml';
 import { skerryIn, workplace } from '../../../../test/cli/skerry.ts';
 import { hasPackages, inPackages, withoutPackages } from '../../../../test/packages/installed.ts';
 import { hasServers } from '../../../../test/programs/databases/servers.ts';
+import { isRelease } from '../../../../test/release.ts';
 import type { ServiceInspector } from '../../../init/learn/requests/reaction.ts';
 import { seededAccounts } from '../../../init/learn/sign-in/seeded-accounts.ts';
 
@@ -267,22 +268,24 @@ workload: { requests: { post-likes: null } }
     expect(workload.requests['post-invitation-accept'].headers.cookie).toBe('connect.sid={guest_cookie}');
   });
 
-  test('signs in with better-auth', async () => {
-    const { out, error, workload } = await service(
-      'better-auth',
-      `import { betterAuth } from 'better-auth';
+  // `test/packages/routes.slow.test.ts` finds its endpoints, and the next test signs in with another library.
+  if (isRelease)
+    test('signs in with better-auth', async () => {
+      const { out, error, workload } = await service(
+        'better-auth',
+        `import { betterAuth } from 'better-auth';
       import { fromNodeHeaders, toNodeHandler } from 'better-auth/node';
       const password = { hash: async (text) => text, verify: async ({ hash, password }) => hash === password };
       const auth = betterAuth({ emailAndPassword: { enabled: true, password } });
       app.all('/api/auth/*rest', toNodeHandler(auth));
       app.post('/notes', async (req, res) => res.sendStatus(await auth.api.getSession({ headers: fromNodeHeaders(req.headers) }) ? 201 : 401));`,
-      { '.env.example': 'BETTER_AUTH_URL=http://localhost:5173\nBETTER_AUTH_SECRET=' },
-    ).init();
-    expect(out, error).toContain(
-      'each client signs up: POST /api/auth/sign-up/email, then POST /api/auth/sign-in/email',
-    );
-    expect(workload.requests).toHaveProperty('post-notes');
-  });
+        { '.env.example': 'BETTER_AUTH_URL=http://localhost:5173\nBETTER_AUTH_SECRET=' },
+      ).init();
+      expect(out, error).toContain(
+        'each client signs up: POST /api/auth/sign-up/email, then POST /api/auth/sign-in/email',
+      );
+      expect(workload.requests).toHaveProperty('post-notes');
+    });
 
   test('signs in with the credentials of Auth.js', async () => {
     const { out, error, workload } = await service(
