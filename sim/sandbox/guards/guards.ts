@@ -351,8 +351,8 @@ function forbiddenProperty(
       // `DateTimeFormat.format` is a getter that returns a function.
       if (typeof value === 'function') return forbid(value, path.replace('.prototype.', '().'), forbidden);
       const replacement = armed?.platform?.replacementFor(path);
-      if (replacement !== undefined) return replacement({ args: [], real: () => value });
-      const error = caught(path, forbidden.instead);
+      if (replacement !== undefined) return replacement({ args: [this], real: () => value });
+      const error = forbidden === harmless ? undefined : caught(path, forbidden.instead);
       if (error !== undefined) throw error;
       return value;
     },

@@ -1,7 +1,7 @@
 /** How the code of a test gets more of Node than a protocol does. `sim/programs/objects/platform` has the replacements. */
 import { createRequire } from 'node:module';
 
-/** A call of a wrapped function or constructor, or a read of a wrapped property. */
+/** A call of a wrapped function or constructor, or a read of a wrapped property, whose argument is its object. */
 export interface WrappedCall {
   // biome-ignore lint/suspicious/noExplicitAny: each replacement knows the parameters of its function
   readonly args: any[];
@@ -30,6 +30,7 @@ export function platformPlaces(): [owner: object, key: string, what: string][] {
   const crypto = require('node:crypto');
   return [
     ...places('crypto.', crypto, ['createSign']),
+    ...places('Event.', Event.prototype, ['timeStamp']),
     ...methodsOf('crypto.subtle.', crypto.subtle),
     // The promise forms of `exec` and `execFile` do not go through their wrappers.
     ...places('child_process.', require('node:child_process').ChildProcess.prototype, ['spawn']),

@@ -24,6 +24,7 @@ import { MachineListeners } from './listeners.ts';
 import { createChannel } from './message-channel.ts';
 import { fromNodeParts, nodeParts, useNodePartsFor } from './node-parts.ts';
 import { RealWork } from './real-work.ts';
+import { sqlite } from './sqlite.ts';
 import { later, time } from './time.ts';
 import { waiting } from './waiting.ts';
 
@@ -31,11 +32,6 @@ const insteadOfNetwork =
   'give the code a transport that uses m.send, m.request or m.links, or test it as a program';
 
 const { WebAssembly } = globalThis as Untyped;
-
-const inMemory = ({ args, real }: WrappedCall): unknown =>
-  args[0] === ':memory:'
-    ? real(...args)
-    : unsupported('node:sqlite with a file', "open the database ':memory:', or test the code as a program");
 
 const replacements: Replacements = {
   ...time,
@@ -50,8 +46,7 @@ const replacements: Replacements = {
   'new MessageChannel': (_, machine) => createChannel(machine),
   'new worker_threads.MessageChannel': (_, machine) => createChannel(machine),
   ...fromFunctions('WebAssembly', compilingAtOnce(WebAssembly)),
-  'new sqlite.Database': inMemory,
-  'new sqlite.DatabaseSync': inMemory,
+  ...sqlite,
   // An agent opens no connection by itself.
   'new http.Agent': asItIs,
   'new https.Agent': asItIs,

@@ -1,37 +1,10 @@
-/** The module `node:sqlite` of a simulated process. */
-import { unguarded } from '../../../sandbox/guards/guards.ts';
-import { nodeInternals, type Untyped } from '../../../sandbox/modules/node-internals.ts';
+import type { Untyped } from '../../../sandbox/modules/node-internals.ts';
 import type { SocketProcess } from '../net/system.ts';
 import { SqliteConnection } from './connection.ts';
 import { databaseAt, impossibleFile } from './database.ts';
-import { type NativeConnection, override } from './native.ts';
+import { override } from './native.ts';
+import { nativeOf, openNative, real, realClass } from './node-native.ts';
 import { refuseInSqlite } from './sql.ts';
-
-/** The binding has all that the module has, and no guard wraps it. */
-const real = (): Untyped => unguarded(() => nodeInternals().binding('sqlite'));
-const realClass = (): Untyped => real().Database ?? real().DatabaseSync;
-
-function nativeOf(handle: Untyped): NativeConnection {
-  const { prepare, exec, close } = realClass().prototype;
-  return {
-    get isInTransaction() {
-      return handle.isOpen && handle.isTransaction;
-    },
-    rows(sql, parameters = []) {
-      const statement = prepare.call(handle, sql);
-      statement.setReadBigInts(true);
-      statement.setReturnArrays(false);
-      return statement.all(...parameters);
-    },
-    run: (sql, parameters) => prepare.call(handle, sql).run(...parameters),
-    exec: (sql) => exec.call(handle, sql),
-    define: (name, compute, deterministic) =>
-      handle.function(name, { deterministic, varargs: true, useBigIntArguments: true }, compute),
-    close: () => handle.isOpen && close.call(handle),
-  };
-}
-
-const open = (file: string) => nativeOf(new (realClass())(file));
 
 /** Reads a path or a URI (https://sqlite.org/uri.html). */
 function parseLocation(location: string): { readonly name: string; readonly mode?: string | null } {
@@ -53,7 +26,7 @@ function openFor(system: SocketProcess, location: Untyped, options: Untyped = {}
   if (typeof text !== 'string') new Real();
   const { name, mode } = parseLocation(text);
   const readOnly = mode === 'ro' || (options.readOnly ?? false);
-  const database = databaseAt(system, open, name, !readOnly && mode !== 'rw');
+  const database = databaseAt(system, openNative, name, !readOnly && mode !== 'rw');
   const handle = new Real(database?.file ?? impossibleFile, {
     ...options,
     readOnly,
