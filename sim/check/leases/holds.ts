@@ -119,6 +119,8 @@ export interface LockLog {
   /** In the order of `fromUs`. */
   readonly holds: LockHold[];
   readonly layout: LockLayout;
+  /** Whether the first `acquire` that was not refused has returned `undefined`. */
+  grantsNothing?: boolean;
   hindrances(): readonly Hindrance[];
   /** Names the fault that has caused a hindrance, as in `a pause of worker1`. Undefined if there was none, as on a slow network. */
   faultBehind(hindrance: Hindrance): string | undefined;

@@ -3,6 +3,7 @@
 import { lockContract } from '../../../protocols/contracts/lock.ts';
 import { type LockHold, type LockLog, shouldGoOn } from '../../check/index.ts';
 import { propertiesOf } from '../../check/plain.ts';
+import { formatThrown } from '../../engine/run/judging/assertions.ts';
 import type { Invocation, Reply, Session } from '../../engine/scenario/catalogue/session.ts';
 import type { HandlerContext } from '../../engine/scenario/catalogue/workload.ts';
 import { formatDuration } from '../../engine/scenario/notation/units.ts';
@@ -55,6 +56,7 @@ export class MutexClient {
       const returned = await caller.call(f, [key, lose]);
       if (returned.result === false || returned.result === null)
         return { ok: false, answer: { ...returned.answer, kind: 'busy' } };
+      this.#checkConvention(returned.result);
       granted = returned;
       return { ok: true, answer: returned.answer };
     });
@@ -101,6 +103,20 @@ export class MutexClient {
     while (!(await this.#release(hold, lock)) && !this.#expires && process.isRunning)
       await host.clock.sleep(releaseAgainMs);
     return reply;
+  }
+
+  /**
+   * An `acquire` that waits may always return nothing. But `0`, or nothing beside real locks, may just as well mean no.
+   * @throws TypeError if the result is one of those
+   */
+  #checkConvention(result: unknown): void {
+    this.#locks.grantsNothing ??= result === undefined;
+    if (this.#locks.grantsNothing === (result === undefined) && (result === undefined || result)) return;
+    const what =
+      result === undefined || result ? 'sometimes a lock and sometimes undefined' : formatThrown(result);
+    throw new TypeError(
+      `acquire returned ${what}, which may mean yes or no: return false if the lock is taken, and otherwise true or an object`,
+    );
   }
 
   /** Resolves with whether the release was answered in time. It may take effect long after that. */

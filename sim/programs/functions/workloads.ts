@@ -24,7 +24,7 @@ import { patientProgressMs } from '../../engine/scenario/progress-bound.ts';
 import type { WorkloadSpec } from '../../engine/scenario/scenario.ts';
 import { timeoutOption } from '../../engine/scenario/temporary.ts';
 import { deepCopyOf } from '../../engine/world/machines/copy.ts';
-import { type FunctionCall, FunctionCaller, type StartClient } from './caller.ts';
+import { type FunctionCall, FunctionCaller, type Returned, type StartClient } from './caller.ts';
 import { MutexClient } from './mutex-client.ts';
 import { briefHoldMs, probeMutex } from './mutex-probe.ts';
 import { eventLogClientOf, transactionalClientOf } from './sessions.ts';
@@ -125,8 +125,7 @@ function createContractWorkload(workload: Workload, startClient?: StartClient): 
     withClient(context, caller, (call) => {
       const properties = usedIn(context.run).map((name) => {
         // The arguments are part of the history, so the program gets copies that it may change.
-        const method = async (...args: Value[]) =>
-          resultOf(name, (await call(name, ...args.map(deepCopyOf))).result);
+        const method = async (...args: Value[]) => resultOf(name, await call(name, ...args.map(deepCopyOf)));
         return [name, { get: () => (functions.includes(name) ? method : caller.constant(name)) }];
       });
       return Object.defineProperties({}, Object.fromEntries(properties));
@@ -181,23 +180,26 @@ function createSessionWorkload(
 }
 
 /** What a workload makes of the result of a function. Numbers may return from a database as text, and only reads have results that count. */
-function resultOf(name: string, result: unknown): unknown {
+function resultOf(name: string, { result, answer }: Returned): unknown {
+  // Some stores say no in this way, and others that the key is new. So it is unknown whether the value was written.
+  if (result === false && (name === 'put' || name === 'set'))
+    throw unusable(`${name} returned false; return nothing once it has written, or throw Refused`, answer);
   if (name === 'booked') return Array.from(result as Iterable<unknown>, writtenValue);
   return name === 'get' || name === 'balance' ? writtenValue(deepCopyOf(result)) : undefined;
 }
 
+/** Leaves the outcome of an operation unknown, because its result says nothing. */
+const unusable = (output: string, answer: Answer): Error =>
+  Object.assign(new Error(output), { answer: { ...answer, kind: 'failed', label: output }, output });
+
 const storeOf = (call: FunctionCall): KvClient => ({
   get: async (key) => writtenValue((await call('get', key)).result) as Value,
-  put: async (key, value) => void (await call('put', key, value)),
+  put: async (key, value) => void resultOf('put', await call('put', key, value)),
   delete: async (key) => void (await call('delete', key)),
   async cas(key, from, to) {
     const { result, answer } = await call('cas', key, from, to);
     if (typeof result === 'boolean') return result;
-    const output = 'cas must return true or false';
-    throw Object.assign(new Error(output), {
-      answer: { ...answer, kind: 'failed', label: output },
-      output,
-    });
+    throw unusable('cas must return true or false', answer);
   },
 });
 
