@@ -44,6 +44,8 @@ export type {
   ScenarioOptions,
 } from './testing/simulate/options.ts';
 export type {
+  EventuallyOptions,
+  GroupOptions,
   InjectedFault,
   ObjectHandle as Handle,
   RemoteValue,
@@ -69,7 +71,9 @@ export type {
  *   const [db] = await sim.machines('db', 1, (m) => ({ add: (id: string) => m.storage.set(id, true).size }));
  *   const add = (id: string): Promise<number> => db.add(id).catch(() => add(id));
  *   const [app] = await sim.machines('app', 1, () => ({ add }));
- *   assert.equal(await app.add('a'), 1);
+ *   // A crash of the app interrupts this call, too.
+ *   await app.add('a').catch(() => {});
+ *   await sim.eventually(async () => assert.equal(await db.add('a'), 1));
  * });
  *
  * @throws SimulationError if a run fails, or the runs prove too little. If the test has thrown an error, the message begins with that.

@@ -67,7 +67,7 @@ export function heldText({ scenario, sweep }: Result): string {
 const hasHeld = ({ seeds: { held = 0, violated, undecided = 0 }, exemptions = {} }: CheckTotals): boolean =>
   held > 0 && held >= undecided && !violated && Object.keys(exemptions).every((by) => by === 'lost lease');
 
-const faultNames: Readonly<Record<FaultKind, string>> = {
+export const faultNames: Readonly<Record<FaultKind, string>> = {
   kill: 'crashes',
   restart: 'restarts',
   pause: 'pauses',

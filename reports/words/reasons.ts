@@ -88,9 +88,9 @@ export function reasonText(reason: RunReason | SweepReason): string {
     case 'ended-at-finding':
       return `${grouped(reason.ended)} of ${counted(reason.seeds, 'seed')} ended at an accepted finding (${abridged(reason.findings, 3)})`;
     case 'cut-short':
-      return reason.crashed === 0
-        ? 'fc.pre has discarded every run'
-        : `${reason.crashed} of ${reason.seeds} runs ended at a crash, before their last assertion (${reason.message})`;
+      return 'fc.pre has discarded every run';
+    case 'cannot-fail':
+      return reason.text;
     case 'stale-acceptance': {
       const names = reason.findings.map((name) => `"${name}"`).join(', ');
       return `${names} ${reason.findings.length === 1 ? 'is accepted, but no longer occurs' : 'are accepted, but no longer occur'} in any experiment`;

@@ -9,7 +9,7 @@ import { sha256 } from '../platform/program-hash.ts';
 import { readTextSync } from '../platform/text.ts';
 import { masked, maskedExcept, missingSecrets, unmasked } from '../programs/secrets/secrets.ts';
 import { readSource } from '../sandbox/modules/whole-file.ts';
-import type { CurrentTest } from './current-test.ts';
+import { type CurrentTest, namelessTest } from './current-test.ts';
 import { type DrawnValues, type Draws, isArbitrary } from './draws.ts';
 import { ScenarioError } from './input.ts';
 
@@ -28,12 +28,19 @@ export interface SavedFailure<Plan> extends TestCase<Plan> {
   readonly options: string;
   /** The values that it drew, as text. `drawn` only says how to find them, and another fast-check may find others. */
   readonly values?: readonly string[] | undefined;
+  /** Set unless it is from release 0.1.0, in which several tests could have one entry. */
+  readonly isOwn?: true;
+  /** Is not stored: whether it was read from such an entry, and so may be the failure of another test. */
+  readonly mayBeForeign?: boolean;
 }
 
 /** The failures of each test. */
 type Tests<Plan> = Record<string, SavedFailure<Plan>[]>;
 
 const hashMarkOf = (name: string): string => ` #${sha256(name).slice(0, 8)}`;
+
+const keyIn = (all: Tests<unknown>, name: string): string =>
+  Object.keys(all).find((key) => key.endsWith(hashMarkOf(name))) ?? name;
 
 const StoredTests = z.record(
   z.string(),
@@ -67,32 +74,56 @@ export class SavedFailures<Plan> {
   problem: string | undefined;
   readonly #testFile: string;
   readonly #name: string;
+  readonly #formerName: string;
   readonly #options: string;
   #hasAdded = false;
 
-  /** @param options the identity of those of the test. Under others, a failure may have faults that are not allowed */
-  constructor({ file, name }: CurrentTest, options: string) {
+  /** @param options the identity of those of the test */
+  constructor({ file, name, formerName }: CurrentTest, options: string) {
     this.file = withSlashes(join(dirname(file), '__skerry__', `${basename(file)}.json`));
     this.#testFile = file;
     this.#name = name;
+    this.#formerName = formerName;
     this.#options = sha256(options).slice(0, 12);
   }
 
   /**
    * The failures of this test, the latest first.
-   * @param warn is told of those that need a missing env file, and of those that had other options unless any has these
+   * @param warn is told of those that cannot run
+   * @param adapt is called for those that had other options. It returns the case to run, or why there is none
    * @throws ScenarioError if the file is damaged
    */
-  read(warn: (text: string) => void): SavedFailure<Plan>[] {
+  read(
+    warn: (text: string) => void,
+    adapt: (failure: SavedFailure<Plan>) => TestCase<Plan> | string = () => 'was found with other options',
+  ): SavedFailure<Plan>[] {
     const stored = this.#readAll();
-    const all = unmasked(stored[this.#keyIn(stored)] ?? [], dirname(this.file));
-    const fitting = all.filter(({ options }) => options === this.#options);
-    if (fitting.length === 0 && all.length > 0)
-      warn(this.#outdated('was found with other options, so it is skipped'));
-    return fitting.filter(({ plan }) => {
-      const missing = missingSecrets(plan);
+    const listOf = (name: string) => unmasked(stored[keyIn(stored, name)] ?? [], dirname(this.file));
+    const former =
+      this.#formerName === this.#name ? [] : listOf(this.#formerName).filter(({ isOwn }) => !isOwn);
+    return [...listOf(this.#name), ...former].flatMap((failure) => {
+      const adapted = failure.options === this.#options ? failure : adapt(failure);
+      const missing = missingSecrets(failure.plan);
+      const mayBeForeign = former.includes(failure);
       if (missing !== undefined) warn(`a saved failure of "${this.#name}" is skipped: ${missing}`);
-      return missing === undefined;
+      else if (typeof adapted !== 'string') return { ...failure, ...adapted, mayBeForeign };
+      else if (!mayBeForeign) warn(this.#outdated(`${adapted}, so it is skipped`));
+      return [];
+    });
+  }
+
+  /**
+   * The names of the entries that belong to none of these tests.
+   * @param isMentioned whether a test with this title may exist, too
+   */
+  orphans(names: readonly string[], isMentioned = (_title: string) => false): string[] {
+    const stored = this.#readAll();
+    const ordinals = ['', ...Array.from({ length: 8 }, (_, at) => ` (${at + 2})`)];
+    return Object.keys(stored).filter((key) => {
+      const name = key.replace(/ \(\d+\)$/, '');
+      if (name === namelessTest || names.includes(key) || names.includes(name)) return false;
+      const isMasked = (each: string) => ordinals.some((ordinal) => key.endsWith(hashMarkOf(each + ordinal)));
+      return !isMentioned(name.split(' > ').at(-1)!) && !names.some(isMasked);
     });
   }
 
@@ -101,6 +132,7 @@ export class SavedFailures<Plan> {
    * @param isDisarmed whether some of its faults had no effect
    */
   doubtsAbout(failure: SavedFailure<Plan>, { generatedTexts }: Draws, isDisarmed: boolean): string[] {
+    if (failure.mayBeForeign) return [];
     return [
       ...(isDisarmed
         ? [this.#outdated('no longer tests anything, because its faults do not take effect')]
@@ -132,11 +164,12 @@ export class SavedFailures<Plan> {
     replaces = false,
   ): void {
     const all = this.#readAll();
-    const key = this.#keyIn(all);
+    const key = keyIn(all, this.#name);
     const others = (all[key] ?? []).slice(replaces || this.#hasAdded ? 1 : 0);
     const saved = {
       error: masked(error).split('\n')[0]!.slice(0, 200),
       options: this.#options,
+      isOwn: true as const,
       seed,
       values,
       drawn,
@@ -155,10 +188,6 @@ export class SavedFailures<Plan> {
     } catch (cause) {
       this.problem = `it could not be saved: ${(cause as Error).message}`;
     }
-  }
-
-  #keyIn(all: Tests<Plan>): string {
-    return Object.keys(all).find((key) => key.endsWith(hashMarkOf(this.#name))) ?? this.#name;
   }
 
   /**

@@ -189,13 +189,10 @@ type EngineReason =
       readonly ended: number;
       readonly seeds: number;
     }
-  /** Too many runs have ended before the body of their test: `crashed` of them at a crash, as in `message`, and the others at `fc.pre`. */
-  | {
-      readonly type: 'cut-short';
-      readonly crashed: number;
-      readonly seeds: number;
-      readonly message?: string;
-    }
+  /** `fc.pre` has ended all runs of a test before its body had. */
+  | { readonly type: 'cut-short' }
+  /** A test could not have failed where it should. `cure` says what to write. */
+  | { readonly type: 'cannot-fail'; readonly text: string; readonly cure: string }
   /** Some accepted bugs are gone, and would be accepted again if they came back. */
   | ({ readonly type: 'stale-acceptance' } & StaleEntries)
   /** The run of a failure file passes, but there is no script to try with other timings. */

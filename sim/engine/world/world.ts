@@ -31,7 +31,7 @@ import type { DatabaseServer } from './programs/database-server.ts';
 import { LinuxChoices, type LinuxSpec } from './programs/linux-choices.ts';
 import { SharedRunState } from './programs/run-state.ts';
 import type { MessageReader } from './sockets/bytes.ts';
-import type { BuggifySpec, ClockSpec, DiskSpec, NetworkSpec } from './spec.ts';
+import type { BuggifySpec, ClockSpec, DiskSpec, FaultKind, NetworkSpec } from './spec.ts';
 
 export interface WorldSpec {
   readonly network: NetworkSpec;
@@ -120,6 +120,8 @@ export class World implements WorldContext, NetworkContext {
   readonly buggify: Buggify | undefined;
   /** Decides the order of events, and must be set before the run. Without it, each latency is drawn independently. */
   order: EventOrder | undefined;
+  /** Whether random faults of a kind leave a machine alone. Only a test sets this. */
+  spares: ((machine: Machine, kind: FaultKind) => boolean) | undefined;
   actor: Incarnation | undefined = undefined;
   /** Whether a protocol has used the global timers, clocks or random numbers. */
   usesGlobals = false;

@@ -1,6 +1,6 @@
 /** Handles stand for objects and functions on another machine. Their properties are read directly, and their methods run on that machine. */
 import { propertiesOf } from '../../check/plain.ts';
-import { Crashed } from './crashed.ts';
+import { CrashedBeforeRead } from './crashed.ts';
 import type { ObjectMachine, RunningObject } from './running-object.ts';
 import { hasMethods, type Referrer } from './values.ts';
 
@@ -28,6 +28,19 @@ export function invoke(target: HandleTarget, object: unknown, args: readonly unk
   const parent =
     path.length === 0 ? undefined : resolveTarget({ ...target, path: path.slice(0, -1) }, object);
   return Reflect.apply(resolveTarget(target, object), parent, args);
+}
+
+/** Reads a property as its machine would, so that a getter sees the clock of that machine. */
+function asOwner({ ready }: ObjectMachine, read: () => Anything): Anything {
+  if (ready === undefined) return read();
+  const { world, incarnation } = ready;
+  const { actor } = world;
+  world.actor = incarnation;
+  try {
+    return read();
+  } finally {
+    world.actor = actor;
+  }
 }
 
 interface HandleUser {
@@ -125,14 +138,14 @@ export class Handles {
       // Otherwise `await` would take the handle for a promise.
       if (key === 'then') return undefined;
       if (known.has(key)) return known.get(key);
-      const value = object()[key];
+      const value = asOwner(owner, () => object()[key]);
       if (key === 'constructor' || value === undefined) return value;
       if (key === Symbol.asyncIterator) return () => this.#iterator({ ...target, path: [...path, key] });
       if (typeof key === 'symbol') return typeof value === 'function' ? value.bind(object()) : value;
       if (this.#targets.has(value)) return value;
       if (!hasMethods(value)) {
         if (origin === undefined && owner.ready === undefined && this.#user.current() === undefined)
-          throw new Crashed(`${owner.machine.id} is down, so it has no ${key}`);
+          throw new CrashedBeforeRead(`${owner.machine.id} is down, so it has no ${key}`);
         return value;
       }
       if (typeof value !== 'function') return this.#create({ ...target, path: [...path, key] });

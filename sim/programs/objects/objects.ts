@@ -7,6 +7,7 @@ import { type Incarnation, neverSettles } from '../../engine/world/machines/inca
 import type { World } from '../../engine/world/world.ts';
 import { Handles, type HandleTarget, invoke } from './handles.ts';
 import { type PeerLink, PeerLinks } from './links.ts';
+import { MethodRecords } from './methods.ts';
 import { ObjectMachine, RunningObject } from './running-object.ts';
 import { DurableMap } from './storage.ts';
 import { ObjectTransport } from './transport.ts';
@@ -73,6 +74,7 @@ const restartMs = 1000;
 
 export class Objects {
   readonly machines = new Map<string, ObjectMachine>();
+  readonly methods = new MethodRecords();
   readonly handles = new Handles({
     call: (target, args) => this.#call(target, args),
     current: () => this.#boots.get(this.#context.world.actor!)?.running.owner,
@@ -92,17 +94,13 @@ export class Objects {
     return ids.map((id) => {
       const boot = (host: Host<never>) =>
         this.#boot(new RunningObject(owner, host, this.#context.world), ids, build);
-      const owner: ObjectMachine = new ObjectMachine(this.#context.world.addServer(id, group, boot));
+      const owner: ObjectMachine = new ObjectMachine(
+        this.#context.world.addServer(id, group, boot),
+        this.methods,
+      );
       this.machines.set(id, owner);
       return owner;
     });
-  }
-
-  /** Whether a machine has something in its `storage`, or a file. */
-  get haveStored(): boolean {
-    return [...this.machines.values()].some(
-      ({ stored, machine }) => stored.size > 0 || machine.files.listWritten().length > 0,
-    );
   }
 
   /** Whether every link between machines that are running is open at both ends. */
@@ -152,6 +150,7 @@ export class Objects {
         if (hasLinks)
           throw new TypeError(`${host.id} has called links twice, but one call serves all of its peers`);
         hasLinks = true;
+        running.owner.hasCalled = true;
         new PeerLinks(running, transport, this.machines, onOpen).start(to);
       },
       storage: new DurableMap(running) as Map<string, unknown>,

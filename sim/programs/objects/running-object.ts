@@ -1,11 +1,11 @@
 /** The machines that a test starts, and the object that each of them builds at every boot. */
 import type { Host } from '../../../protocols/host.ts';
-import { isPrimitive } from '../../check/plain.ts';
 import type { Incarnation } from '../../engine/world/machines/incarnation.ts';
 import type { Machine } from '../../engine/world/machines/machine.ts';
 import type { Packet } from '../../engine/world/network/packet.ts';
 import type { World } from '../../engine/world/world.ts';
 import { unsupported } from '../../sandbox/guards/unsupported.ts';
+import type { MethodRecords } from './methods.ts';
 
 /** What outlives the boots of a machine. */
 export class ObjectMachine {
@@ -18,12 +18,15 @@ export class ObjectMachine {
   running: RunningObject | undefined;
   /** The latest object that it has built. It tells methods from properties, even while the machine is down. */
   sample: unknown;
-  /** Whether two boots have built the very same object, whose state has therefore outlived a crash. */
-  hasReusedObject = false;
+  /** Whether it has sent anything but answers and callbacks. */
+  hasCalled = false;
+  readonly methods: MethodRecords;
   #waiting: ((running: RunningObject) => void)[] = [];
 
-  constructor(machine: Machine) {
+  /** @param methods those of all machines of the test */
+  constructor(machine: Machine, methods: MethodRecords) {
     this.machine = machine;
+    this.methods = methods;
   }
 
   /** Undefined while the machine is down, or has yet to build its object. */
@@ -38,7 +41,6 @@ export class ObjectMachine {
   }
 
   built(running: RunningObject, object: unknown): void {
-    this.hasReusedObject ||= object === this.sample && !isPrimitive(object);
     this.sample = running.object = object;
     running.isBuilt = true;
     running.readBacklog();

@@ -57,6 +57,7 @@ export class ObjectTransport {
   send(to: string, message: unknown): void {
     const { world, owner } = this.#running;
     const [kind, receiver] = [this.kindCalled(kindOf(message)), this.#machines.get(to)];
+    owner.hasCalled = true;
     if (!this.#running.mayAct('send', kind)) return;
     if (receiver === undefined) {
       this.#noteUnknown(to, kind);
@@ -112,6 +113,7 @@ export class ObjectTransport {
 
   #ask(receiver: ObjectMachine, kind: MessageKind, contents: Contents, described: unknown): Promise<unknown> {
     const { world, incarnation, owner } = this.#running;
+    owner.hasCalled ||= contents.target?.origin === undefined;
     if (!this.#running.mayAct('request', kind)) return neverSettles();
     const [from, { id, index: to }] = [owner.machine.index, receiver.machine];
     return new Promise((resolve, reject) => {
@@ -202,6 +204,7 @@ export class ObjectTransport {
     if (!incarnation.effect(kind.reply, request)) return;
     const caller = this.#machines.get(world.names[to]!)!;
     const { target } = (request.body as Envelope).value as Contents;
+    running.owner.methods.note(running.owner, target ? methodName(target) : kind.name, answer);
     const [sent, described] =
       'error' in answer
         ? [{ error: this.copyFor(caller, answer.error) }, answer]
@@ -224,7 +227,7 @@ export class ObjectTransport {
 }
 
 /** jest's assertions throw a plain `Error` with the result of their matcher. */
-const isOfAssertion = (error: unknown): boolean =>
+export const isOfAssertion = (error: unknown): boolean =>
   propertiesOf(error).name === 'AssertionError' || 'matcherResult' in propertiesOf(error);
 
 /** That a request was refused says nothing about the call that has made it, which may already have had an effect. */

@@ -18,11 +18,11 @@ import type { Loaded } from '../../sweep/load/load.ts';
 import { type DrawnValues, Draws } from '../draws.ts';
 import { foreignFrames } from '../location.ts';
 import type { TestCase } from '../saved-failures.ts';
-import type { FaultName } from './options.ts';
+import { type AnyOptions, type FaultName, faultsDefault } from './options.ts';
 import type { Runner } from './runner.ts';
 import { RunningBody } from './running-body.ts';
 import { type ClientHost, ScenarioClients } from './scenario-clients.ts';
-import type { Search, ShrinkControl, TestRun } from './search.ts';
+import { forbiddenIn, type Search, type ShrinkControl, type TestRun } from './search.ts';
 import type { Sim } from './types.ts';
 
 type BodyRun = TestRun<StepPlan>;
@@ -46,9 +46,11 @@ export class BodySearch implements Search<StepPlan> {
   readonly #runner: Runner;
   readonly #body: (sim: Sim) => unknown;
   readonly #kinds: readonly FaultName[];
+  readonly #hasDefaultFaults: boolean;
 
-  constructor(loaded: Loaded, runner: Runner, body: (sim: Sim) => unknown, kinds: readonly FaultName[]) {
-    [this.#loaded, this.#runner, this.#body, this.#kinds] = [loaded, runner, body, kinds];
+  constructor(loaded: Loaded, runner: Runner, body: (sim: Sim) => unknown, { faults }: AnyOptions) {
+    [this.#loaded, this.#runner, this.#body] = [loaded, runner, body];
+    [this.#kinds, this.#hasDefaultFaults] = [faults ?? faultsDefault, faults === undefined];
   }
 
   seedsBetween(from: number, to: number): string[] {
@@ -83,10 +85,11 @@ export class BodySearch implements Search<StepPlan> {
       usage: body?.usage,
       draws,
       thrown: body?.thrown,
+      relapseUs: body?.eventually.relapses.get(body.thrown?.error),
       explain: this.#explain.bind(
         this,
         outcome,
-        body?.repeated ?? [],
+        body?.eventually.repeated ?? [],
         needed.map(({ started }) => started.line),
       ),
     };
@@ -106,7 +109,13 @@ export class BodySearch implements Search<StepPlan> {
         run.nemesis && new StepFaults(run, run.nemesis, { kinds: this.#kinds, isMidTurn: true, plan });
       Object.assign(parts, { draws, faults, body: undefined });
       const begin = (host: Host<never>) => {
-        const body = new RunningBody(run, host, { runner: this.#runner, draws, faults, recording });
+        const body = new RunningBody(run, host, {
+          runner: this.#runner,
+          draws,
+          faults,
+          recording,
+          hasDefaultFaults: this.#hasDefaultFaults,
+        });
         const sim = body.createSim();
         if (hasScenario) new ScenarioClients(run, host, clients, body.waiting).extend(sim);
         body.start(
@@ -177,6 +186,11 @@ export class BodySearch implements Search<StepPlan> {
     const shifted = (by: number) =>
       plan.faults.map((fault) => ({ ...fault, nth: Math.max(1, fault.nth - by) }));
     return [...shifts].map((by) => ({ ...testCase, plan: { ...plan, faults: shifted(by) } }));
+  }
+
+  adapt(saved: TestCase<StepPlan>): TestCase<StepPlan> | string {
+    if (saved.plan !== undefined && !('paceUs' in saved.plan)) return 'was found with a workload';
+    return forbiddenIn(saved.plan?.faults ?? [], this.#kinds) ?? saved;
   }
 
   isDisarmed(saved: TestCase<StepPlan>, { testCase }: BodyRun): boolean {

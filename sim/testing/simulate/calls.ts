@@ -27,6 +27,8 @@ interface Call {
   run(running: RunningObject): unknown;
 }
 
+const taskName = 'a task';
+
 /** The operations of the model `kv`, by the names of the methods that perform them. */
 const storeOperations: Readonly<Record<string, string>> = {
   get: 'get',
@@ -46,6 +48,8 @@ const isOfStore = (name: string, [key]: readonly unknown[]): boolean =>
 export type RecordedCalls = 'all' | 'store' | 'none';
 
 export class TestCalls {
+  /** Those with which calls have rejected. */
+  readonly errors = new Set<unknown>();
   readonly #run: DriverContext;
   readonly #host: Host<never>;
   readonly #handles: Handles;
@@ -75,9 +79,9 @@ export class TestCalls {
   /** @throws TypeError if checks could not judge it, or nobody can wait for it */
   call(target: HandleTarget, args: unknown[]): Promise<unknown> {
     const name = methodName(target);
-    if (this.#waiting.isInCondition)
+    if (this.#waiting.inCondition !== undefined)
       throw new TypeError(
-        `the condition of sim.until cannot call ${name}, which returns a promise: read a property, or use sim.eventually`,
+        `the function of ${this.#waiting.inCondition} cannot call ${name}, which returns a promise: read a property or a getter, or use sim.eventually`,
       );
     if (this.#recording === 'store' && !isOfStore(name, args))
       throw new TypeError(
@@ -102,7 +106,7 @@ export class TestCalls {
     const run = ({ object }: RunningObject) => task(resolveTarget(target, object));
     const title = this.#run.isRecorded ? briefly(String(task).replace(/\s+/g, ' ')) : undefined;
     return this.#perform(
-      { target, name: 'a task', run },
+      { target, name: taskName, run },
       this.#recording === 'all' ? { f: 'task', ...(title && { title }) } : undefined,
     );
   }
@@ -139,6 +143,7 @@ export class TestCalls {
         const record = invocation && this.#record(owner, invocation);
         this.#onMachine(call, crashed, (result) => {
           stopWaiting();
+          if ('error' in result) this.errors.add(result.error);
           const settle = () => ('error' in result ? reject(result.error) : resolve(result.value));
           if (record === undefined) settle();
           else void record(result).then(settle);
@@ -204,7 +209,11 @@ export class TestCalls {
       const open = this.#openOn(running);
       let hasBegun = false;
       const onEnd = () => (hasBegun || origin ? fail(`crashed during ${call.name}`) : owner.whenReady(start));
-      const settle = (result: Result) => running.incarnation.alive && open.delete(onEnd) && finish(result);
+      const settle = (result: Result) => {
+        if (!running.incarnation.alive || !open.delete(onEnd)) return;
+        if (call.name !== taskName) owner.methods.note(owner, call.name, result);
+        finish(result);
+      };
       const succeed = (value: unknown) =>
         settle({ value: this.#handles.forResult(running, value) ?? copyOfData(value) });
       open.add(onEnd);

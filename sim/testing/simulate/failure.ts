@@ -10,9 +10,11 @@ import {
 } from '../../../reports/index.ts';
 import type { Outcome, SweepReason } from '../../engine/index.ts';
 import { testHostId } from '../../engine/scenario/hosts.ts';
+import { formatDuration } from '../../engine/scenario/index.ts';
 import { locationText } from '../../engine/source-location.ts';
 import { testCheck } from '../../engine/verdict/results.ts';
 import { withVariable } from '../../platform/shell.ts';
+import { Crashed, CrashedBeforeRead } from '../../programs/objects/crashed.ts';
 import { masked } from '../../programs/secrets/secrets.ts';
 import { errorLike, SimulationError } from '../check.ts';
 import { testCommand } from '../commands.ts';
@@ -29,23 +31,27 @@ export interface FailureOrigin {
   readonly seed: string;
   readonly notes: readonly string[];
   readonly savedIn?: string | undefined;
+  /** Whether that seed alone leads to it, rather than a saved failure or the values of a property. Default: yes. */
+  readonly isBySeed?: boolean;
 }
 
 /** For a run that has failed, or that the simulator has refused. */
 export function failureError(
   location: TestLocation,
   run: TestRun<unknown>,
-  { seed, notes, savedIn }: FailureOrigin,
+  { seed, notes, savedIn, isBySeed = true }: FailureOrigin,
 ): SimulationError {
   const { outcome, draws, hasFailed } = run;
   if (outcome.unsupported !== undefined) return refusalError(location, outcome.unsupported);
   const finding = hasFailed && outcome.record !== undefined ? run.explain() : { outcome };
   const thrown = hasFailed && run.thrown?.error instanceof Error ? run.thrown.error : undefined;
   const isOfCall = outcome.violations[0]?.check === testCheck && (isTimedOut(thrown) || isRefused(thrown));
+  const again = testCommand(location);
   const commands: SuggestedCommand[] = [
-    savedIn === undefined
-      ? { what: 'this seed again', command: withVariable('SKERRY_SEED', seed, testCommand(location)) }
-      : { what: 'saved in', command: savedIn },
+    ...(savedIn === undefined ? [] : [{ what: 'saved in', command: savedIn }]),
+    isBySeed
+      ? { what: 'this seed again', command: withVariable('SKERRY_SEED', seed, again) }
+      : { what: 'run it again', command: again },
   ];
   const text = testFailureText({
     name,
@@ -54,6 +60,12 @@ export function failureError(
     commands,
     values: draws.texts,
     warnings: [
+      ...crashAdvice(thrown),
+      ...(run.relapseUs === undefined
+        ? []
+        : [
+            `this held at first, but not ${formatDuration(Number(run.relapseUs.toPrecision(3)))} later: if that is intended, pass a shorter { holdFor } to sim.eventually`,
+          ]),
       ...(isOfCall
         ? ['faults make requests fail: if the caller is meant to see that, catch the error in the test']
         : []),
@@ -72,6 +84,19 @@ export function failureError(
     frames: location.frames ?? [],
     seed,
   });
+}
+
+function crashAdvice(thrown: Error | undefined): string[] {
+  if (thrown instanceof CrashedBeforeRead)
+    return [
+      'a machine may be down at any moment: write sim.always(handles, (up) => …), which only gets those that are up, or read it in sim.eventually',
+    ];
+  return thrown instanceof Crashed
+    ? [
+        'that call may or may not have taken effect; to go on either way, import Crashed from skerry/sim, and add to the call:',
+        '.catch((error) => { if (!(error instanceof Crashed)) throw error; })',
+      ]
+    : [];
 }
 
 /** For a run in which code has reached for something that is not simulated. */
@@ -116,9 +141,7 @@ export function unprovenError(
   // Only a property gives up on runs that pass together.
   return inconclusiveError(
     location,
-    lines.length > 0
-      ? lines
-      : [`${discardedMax} runs in a row had no fault with an effect, or ended at a crash`],
+    lines.length > 0 ? lines : [`${discardedMax} runs in a row had no fault with an effect`],
   );
 }
 
@@ -133,9 +156,5 @@ function linesOf(reason: SweepReason): string[] {
       `${reasonText(reason)}, before the end of the test`,
       'fix that bug, or leave out the calls or faults that lead to it',
     ];
-  const hasCrashed = reason.type === 'cut-short' && reason.crashed > 0;
-  return [
-    reasonText(reason),
-    ...(hasCrashed ? ['catch the error Crashed where the test makes that call'] : []),
-  ];
+  return [reasonText(reason), ...(reason.type === 'cannot-fail' ? [reason.cure] : [])];
 }

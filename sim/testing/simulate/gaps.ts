@@ -3,27 +3,27 @@ import { distinctBy } from '../../check/collections.ts';
 import type { Outcome, Scenario, SweepReason } from '../../engine/index.ts';
 import type { Searchable } from '../../engine/search/method.ts';
 import { unexercised } from '../../engine/search/unproven.ts';
+import type { MethodRecord } from '../../programs/objects/methods.ts';
 import { firstCauseOf } from '../../sweep/findings/identity.ts';
 import type { CountedRuns } from '../cases.ts';
-import { crashesIn, type TestRun } from './search.ts';
+import type { TestRun } from './search.ts';
+import type { Survivor } from './survivors.ts';
 
 type Runs = readonly TestRun<unknown>[];
 
-/** If more of the runs end at a crash, too few are left that show what happens after one. */
-const cutShortShareMax = 2 / 3;
-
-/** A run that has ended before its body has does not count. Nor do the faults that the body has injected itself. */
-export function evidenceIn(searched: Searchable, runs: Runs): CountedRuns {
+/** A run that `fc.pre` has discarded does not count. Nor do the faults that the body has injected itself. */
+export function evidenceIn(
+  searched: Searchable,
+  runs: Runs,
+  meantToFail: readonly string[] = [],
+): CountedRuns {
   const { nemesis } = searched.scenario;
   const whole = runs.filter(({ isCutShort, hasFailed }) => hasFailed || !isCutShort);
   const outcomes = whole.map(({ outcome }) => outcome);
-  const crashes = crashesIn(runs.filter(({ isCutShort }) => isCutShort));
-  const hasNoOtherKill = crashes.length > 0 && outcomes.every(({ faults }) => !faults.kill);
   const [seeds, mayGrow] = [runs.length, nemesis !== undefined || whole.length < runs.length];
-  if (whole.length === 0 || crashes.length > cutShortShareMax * seeds || hasNoOtherKill) {
-    const crashed = { crashed: crashes.length, ...(crashes[0] && { message: crashes[0].message }) };
-    return { outcomes, doubts: [{ type: 'cut-short', seeds, ...crashed }], mayGrow };
-  }
+  if (whole.length === 0) return { outcomes, doubts: [{ type: 'cut-short' }], mayGrow };
+  const blindSpot = survivalIn(runs) ?? brokenMethodIn(runs, meantToFail);
+  if (blindSpot !== undefined) return { outcomes, doubts: [blindSpot], mayGrow };
   // An accepted finding fails no test, but the runs that it ends have not checked what the body asserts.
   const preempted = whole.filter(({ isPreempted }) => isPreempted);
   const finished = whole.filter(({ isPreempted }) => !isPreempted);
@@ -58,51 +58,63 @@ function neverSucceeding({ scenario, catalogue }: Searchable, outcomes: readonly
   );
 }
 
-/**
- * Guesses from its source whether a function only looks up a value, as `() => map.get(key)` and `() => node.leader` do. At run time, its
- * `undefined` cannot be told from that of an assertion that has passed.
- */
-export const seemsToLookUp = (task: () => unknown): boolean =>
-  /^(async\s*)?\(\)\s*=>\s*(await\s+)?[\w$.?[\]'"]+(\.(find\w*|get\w*|at)\(.*\))?$/s.test(String(task));
-
-/** Further runs do not take these texts back, so a property, which cannot tell its last run, can warn of them at once. */
-export function lastingGapTexts(runs: Runs): string[] {
-  const [crash] = crashesIn(runs);
-  const survivor = runs.find(({ usage }) => usage?.survivor !== undefined)?.usage?.survivor;
-  return [
-    ...(crash === undefined
-      ? []
-      : [
-          `has not checked the runs that ended at a crash (${crash.message}): catch the error Crashed where the test makes that call`,
-        ]),
-    ...(survivor === undefined
-      ? []
-      : [
-          `reused the same object after ${survivor} crashed, so any state in it survived: create it inside the closure`,
-        ]),
-    ...(runs.some(({ usage }) => usage?.hasAcceptedLookup)
-      ? ['got undefined in sim.eventually, which counts as success: to wait for a value, add !== undefined']
-      : []),
-  ];
+/** The methods and message handlers that were called, but have succeeded in no run. */
+export function methodsNeverSucceeding(runs: Runs): MethodRecord[] {
+  const records = runs.flatMap(({ usage }) => usage?.methods ?? []);
+  return [...Map.groupBy(records, ({ group, name }) => `${group}.${name}`).values()].flatMap((alike) =>
+    alike.some(({ hasSucceeded }) => hasSucceeded) ? [] : (alike.find(({ mistake }) => mistake) ?? alike[0]!),
+  );
 }
 
-/** @param hasDefaultFaults whether the test leaves the choice of faults to skerry */
-export function gapTexts({ nemesis }: Scenario, hasDefaultFaults: boolean, runs: Runs): string[] {
+/** A test catches the errors that faults cause, and with them those of a method that cannot work at all. */
+function brokenMethodIn(runs: Runs, meantToFail: readonly string[]): SweepReason | undefined {
+  const broken = methodsNeverSucceeding(runs).find(
+    ({ name, mistake }) => mistake && !meantToFail.includes(name),
+  );
+  return (
+    broken && {
+      type: 'cannot-fail',
+      text: `${broken.name} on ${broken.group} has not succeeded in any run: ${broken.mistake}`,
+      cure: `fix that, or if it is intended, pass the option meantToFail: ['${broken.name}']`,
+    }
+  );
+}
+
+function survivalIn(runs: Runs): SweepReason | undefined {
+  const survivor = survivorsIn(runs).find(({ type }) => type !== 'same object');
+  return (
+    survivor && {
+      type: 'cannot-fail',
+      text:
+        survivor.type === 'read back'
+          ? `the value of ${JSON.stringify(survivor.key)} was read back after all machines had been down at once, although none had stored anything`
+          : `the closure of ${survivor.id} returned the same object after a crash, with all its changes`,
+      cure: "create the state inside the closure, and keep what must survive in m.storage; to spare these machines instead, pass { without: ['kill'] } to sim.machines",
+    }
+  );
+}
+
+const survivorsIn = (runs: Runs): Survivor[] => runs.flatMap(({ usage }) => usage?.survivor ?? []);
+
+/** Further runs do not take these texts back, so a property, which cannot tell its last run, can warn of them at once. */
+export const lastingGapTexts = (runs: Runs): string[] =>
+  survivorsIn(runs)
+    .flatMap((survivor) =>
+      survivor.type === 'same object'
+        ? `reused the same object after ${survivor.id} crashed, so any state in it survived: create it inside the closure`
+        : [],
+    )
+    .slice(0, 1);
+
+export function gapTexts({ nemesis }: Scenario, runs: Runs): string[] {
   const hasNetworkFaults = nemesis?.faults.some(({ kind }) => kind === 'partition' || kind === 'packet');
   const isOffline = hasNetworkFaults === true && runs.every(({ outcome }) => outcome.messages.sent === 0);
-  const isNeverRestored =
-    hasDefaultFaults &&
-    runs.some(({ usage }) => usage?.hasStored) &&
-    runs.every(({ outcome: { faults } }) => !faults.kill && !faults.restart);
   return [
     ...lastingGapTexts(runs),
     ...(isOffline
       ? [
           "has sent no message that a fault could hit, since the test's own calls bypass the network: put the caller on a machine, or leave partition and packet out of faults",
         ]
-      : []),
-    ...(isNeverRestored
-      ? ["stores data, but no machine has crashed, since 'kill' is not among the default faults"]
       : []),
   ];
 }

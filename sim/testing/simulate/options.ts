@@ -25,6 +25,7 @@ import type {
 import { checkOptionNames } from '../option-names.ts';
 import type { Seeds } from '../seeds.ts';
 import { loadForTest } from '../test-inputs.ts';
+import type { GroupOptions } from './types.ts';
 
 export const faultNames = ['partition', 'packet', 'pause', 'kill', 'clock', 'disk'] as const;
 
@@ -38,8 +39,8 @@ export const faultNames = ['partition', 'packet', 'pause', 'kill', 'clock', 'dis
  */
 export type FaultName = (typeof faultNames)[number];
 
-/** Those that lose no state. */
-export const faultsDefault: readonly FaultName[] = ['partition', 'packet', 'pause'];
+/** `sparing.ts` keeps the last two from the machines that are not meant to survive them. */
+export const faultsDefault: readonly FaultName[] = ['partition', 'packet', 'pause', 'clock', 'kill'];
 
 /** Options for `simulate`. */
 export interface Options {
@@ -49,8 +50,11 @@ export interface Options {
    */
   readonly seeds?: Seeds;
   /**
-   * The kinds of random faults. Default: `partition`, `packet` and `pause`. The test does not pass unless one of them takes effect in
-   * some run. With `[]`, there are only the faults that the body starts.
+   * The kinds of random faults. The test does not pass unless one of them takes effect in some run. With `[]`, there are only the faults
+   * that the body starts.
+   *
+   * Default: `partition`, `packet`, `pause` and `clock`, and `kill` as soon as any machine uses `storage` or `disk`. The default `clock`
+   * and `kill` spare *stand-ins*: machines that store nothing and only answer.
    */
   readonly faults?: readonly FaultName[];
   /**
@@ -58,6 +62,13 @@ export interface Options {
    * one, they replace its own checks.
    */
   readonly checks?: readonly (CheckEntry | Check)[];
+  /**
+   * The methods, or types of messages, that may throw a `TypeError`, `ReferenceError` or `SyntaxError` in every call. For any other, that
+   * keeps the test from passing.
+   */
+  readonly meantToFail?: readonly string[];
+  /** Whether the test fails if its checks only find warnings. Default: `pass`. */
+  readonly warnings?: 'pass' | 'fail';
 }
 
 /** Options for a test whose objects are driven by the workload of a contract. */
@@ -137,8 +148,23 @@ export function checkOptions(options: AnyOptions): void {
       'the keys of a scenario have an option of their own',
       "write { scenario: { protocol: 'raft' } }",
     );
-  checkOptionNames(caller, options, ['seeds', 'faults', 'checks', 'workload', 'scenario']);
-  const { faults = [], workload, scenario } = options;
+  checkOptionNames(caller, options, [
+    'seeds',
+    'faults',
+    'checks',
+    'workload',
+    'scenario',
+    'meantToFail',
+    'warnings',
+  ]);
+  const { faults = [], meantToFail = [], workload, scenario } = options;
+  if (!Array.isArray(meantToFail) || meantToFail.some((name) => typeof name !== 'string'))
+    refuse(
+      'meantToFail',
+      'unsupported',
+      'meantToFail must be a list of names',
+      "write meantToFail: ['insert']",
+    );
   if (!Array.isArray(faults))
     refuse(
       'faults',
@@ -182,6 +208,18 @@ export function checkOptions(options: AnyOptions): void {
   }
 }
 
+const sparedKinds: readonly FaultName[] = ['kill', 'clock', 'pause', 'disk'];
+
+/** The kinds of faults that a group of machines is spared. @throws ScenarioError or TypeError if the options are invalid */
+export function checkedGroupOptions(options: GroupOptions): readonly FaultName[] {
+  checkOptionNames('sim.machines()', options, ['without']);
+  const { without = [] } = options;
+  if (Array.isArray(without) && without.every((kind) => sparedKinds.includes(kind))) return without;
+  throw new TypeError(
+    `the option without of sim.machines takes a list of ${sparedKinds.join(', ')}, as in { without: ['kill'] }`,
+  );
+}
+
 /** The workload of a scenario in which the body takes its place. */
 const bodyWorkload = defineWorkload({
   name: 'body',
@@ -217,10 +255,11 @@ async function catalogueOfObjects({ workload, checks }: AnyOptions): Promise<Cat
 
 /** @throws ScenarioError if the options are invalid */
 export async function loadSystem(location: TestCall, options: AnyOptions): Promise<Loaded> {
-  const { faults, checks, workload, scenario } = options;
+  const { faults, checks, workload, scenario, warnings } = options;
   const kinds = scenario === undefined ? (faults ?? faultsDefault).map(forObjects) : faults;
   const common = {
     name: caller,
+    ...(warnings !== undefined && { warnings }),
     ...(kinds?.length === 0 ? { faults: [] } : { nemesis: kinds ? { faults: kinds } : {} }),
   };
   const catalogue = scenario === undefined ? await catalogueOfObjects(options) : undefined;

@@ -1,7 +1,7 @@
 /** One run of the body of a test. The body has a machine of its own, which no fault affects. */
 
 import type { ClientKind } from '../../../protocols/clients.ts';
-import type { Host, HostId } from '../../../protocols/host.ts';
+import { type Host, type HostId, isRefused, isTimedOut } from '../../../protocols/host.ts';
 import type { History } from '../../check/index.ts';
 import { propertiesOf } from '../../check/plain.ts';
 import type { DriverContext } from '../../engine/run/driver.ts';
@@ -11,25 +11,25 @@ import { runsProcesses } from '../../engine/scenario/machines/spec.ts';
 import type { StepFaults } from '../../engine/search/step-faults/step-faults.ts';
 import { testCheck } from '../../engine/verdict/results.ts';
 import { type Incarnation, neverSettles } from '../../engine/world/machines/incarnation.ts';
-import { Crashed } from '../../programs/objects/crashed.ts';
 import { Objects } from '../../programs/objects/objects.ts';
 import type { RunningObject } from '../../programs/objects/running-object.ts';
+import { isOfAssertion } from '../../programs/objects/transport.ts';
 import { isDiscard } from '../calling-property.ts';
 import { type Arbitrary, type Draws, isArbitrary } from '../draws.ts';
 import { type RecordedCalls, TestCalls } from './calls.ts';
-import { seemsToLookUp } from './gaps.ts';
+import { Eventually } from './eventually.ts';
+import { checkedGroupOptions } from './options.ts';
 import type { Runner } from './runner.ts';
 import { connectTo, fetchFrom } from './scenario-clients.ts';
 import { ScriptedFaults } from './scripted-faults.ts';
 import type { BodyUsage } from './search.ts';
-import type { Sim, TestFault, Victims, VirtualTime } from './types.ts';
-import { BodyWaits, microseconds } from './waiting.ts';
+import { Sparing } from './sparing.ts';
+import { Survivors } from './survivors.ts';
+import type { GroupOptions, Sim, TestFault, Victims } from './types.ts';
+import { BodyWaits, microseconds, usualRunOn } from './waiting.ts';
 
 /** The machines of a scenario boot within the first ten milliseconds. */
 const bootedUs = 10_001;
-/** `eventually` gives the messages that are under way this long to meet the faults, and those that were held up as long to arrive. */
-const settleUs = 50_000;
-const [pollUsMin, pollUsMax] = [10_000, 2_000_000];
 const linkUsMax = 5_000_000;
 /** A body that has been woken so often is taken to poll for ever. */
 const turnsMax = 50_000;
@@ -40,6 +40,7 @@ export interface BodySetting {
   readonly recording: RecordedCalls;
   /** Absent unless random faults are aimed at the steps of this body. */
   readonly faults?: StepFaults | undefined;
+  readonly hasDefaultFaults: boolean;
   /** Is called at each boot of a machine that the body has started. */
   onBoot?(running: RunningObject): void;
 }
@@ -50,19 +51,23 @@ export class RunningBody {
   /** The error that has ended the run, if the body or one of its machines has thrown it. */
   thrown: { readonly error: unknown } | undefined;
   isFinished = false;
-  /** Whether it has thrown an error that ends the run without failing it. */
+  /** Whether `fc.pre` has discarded its run. */
   isCutShort = false;
-  /** The parts of the history that `eventually` has repeated since: from the first position, and before the second. */
-  readonly repeated: [number, number][] = [];
+  readonly eventually: Eventually;
   readonly #run: DriverContext;
   readonly #incarnation: Incarnation;
   readonly #setting: BodySetting;
   readonly #calls: TestCalls;
   readonly #scripted: ScriptedFaults;
   #turns = 0;
-  /** How many calls of `eventually` are under way. */
-  #pollers = 0;
-  #hasAcceptedLookup = false;
+  /** How many assertions the functions of `always` have made. */
+  #invariantAssertions = 0;
+  /** The calls of `until` and `eventually` that are under way. */
+  readonly #waits: string[] = [];
+  readonly #sparing: Sparing;
+  readonly #survivors: Survivors;
+  /** Whether the body has returned, and only what it has left behind is running. */
+  #hasReturned = false;
 
   constructor(run: DriverContext, host: Host<never>, setting: BodySetting) {
     const { world } = run;
@@ -83,6 +88,7 @@ export class RunningBody {
           this.thrown ??= { error };
           return false;
         };
+        this.#survivors.watch(running);
         setting.onBoot?.(running);
       },
     });
@@ -94,13 +100,24 @@ export class RunningBody {
       setting.recording,
       setting.faults,
     );
+    this.#sparing = new Sparing(world, this.objects.machines, setting.hasDefaultFaults);
+    world.spares = (machine, kind) => this.#sparing.spares(machine, kind);
+    this.#survivors = new Survivors(run);
+    this.eventually = new Eventually(run, this.waiting, runner, !this.#isSetUp);
     this.#scripted = new ScriptedFaults(world, run.faults);
     runner.platform.useFor(world, hasPrograms);
     add(this.#incarnation, host);
     this.#incarnation.onUncaught = (error) => {
-      this.fail(error);
+      // A call that the body has left open may well fail once the system goes on.
+      const isOfCall = this.#calls.errors.has(error) || isTimedOut(error) || isRefused(error);
+      if (!this.#hasReturned || !isOfCall || isOfAssertion(error)) this.fail(error);
       return true;
     };
+  }
+
+  /** Whether the body only prepares the objects for a workload. */
+  get #isSetUp(): boolean {
+    return this.#setting.recording === 'none';
   }
 
   /** Runs the body. If it throws or gets stuck, that ends the run. */
@@ -118,8 +135,13 @@ export class RunningBody {
         const result = await body();
         const soft = runner.test.takeSoftError();
         if (soft !== undefined) throw soft;
-        if (this.#pollers > 0)
-          throw new TypeError('the body has returned before sim.eventually has: await it');
+        if (this.#waits.length > 0)
+          throw new TypeError(`the body has returned before ${this.#waits[0]} has: await it`);
+        if (result === false && !this.#isSetUp)
+          throw new Error(
+            'the body has returned false; if that is no failure, put it in braces, without return',
+          );
+        if (!this.#isSetUp && this.waiting.hasOpenWork) await this.#held(() => this.#finishOpenWork());
         onReturn(result);
         this.isFinished = true;
       } catch (error) {
@@ -128,10 +150,41 @@ export class RunningBody {
     });
   }
 
+  /**
+   * Lets the calls and timers that the body has left behind finish, so that no assertion after one of them is lost.
+   * @throws TypeError if the body should have waited for them
+   */
+  async #finishOpenWork(): Promise<void> {
+    const { assertions, test } = this.#setting.runner;
+    const ownCount = () => assertions.count - this.#invariantAssertions;
+    const count = ownCount();
+    this.#hasReturned = true;
+    this.#run.faults.endAll();
+    await this.waiting.runOn(usualRunOn.us, () => !this.waiting.hasOpenWork);
+    const soft = test.takeSoftError();
+    if (soft !== undefined) throw soft;
+    // A loop that watches the system never ends, and has had its chance to fail.
+    if (ownCount() > count && !this.waiting.hasOpenWork)
+      throw new TypeError(
+        'the body has returned before one of its assertions has run: await it, as in await Promise.all(nodes.map(async (node) => …))',
+      );
+  }
+
   get usage(): BodyUsage {
-    const { haveStored, machines } = this.objects;
-    const survivor = [...machines.values()].find(({ hasReusedObject }) => hasReusedObject)?.machine.id;
-    return { hasStored: haveStored, survivor, hasAcceptedLookup: this.#hasAcceptedLookup };
+    const { world, faults } = this.#run;
+    const { usesStorage, standIns, exempted } = this.#sparing;
+    const lengthsUs = faults.started.flatMap(({ line, endedUs = world.nowUs, tookEffect }) =>
+      tookEffect() ? endedUs - line.atUs : [],
+    );
+    return {
+      usesStorage,
+      standIns,
+      exempted,
+      survivor: this.#survivors.found,
+      methods: this.objects.methods.all,
+      longestFaultUs: Math.max(0, ...lengthsUs),
+      cutHoldUs: this.eventually.cutHoldUs,
+    };
   }
 
   get stuckText(): string {
@@ -144,7 +197,7 @@ export class RunningBody {
     [this.thrown, this.isFinished] = [{ error }, true];
     const text = error instanceof Error ? error.message : `it threw ${formatThrown(error)}`;
     const message = text === '' ? 'it threw an error without a message' : text;
-    this.isCutShort = error instanceof Crashed || isDiscard(error);
+    this.isCutShort = isDiscard(error);
     end(this.isCutShort ? undefined : { check: testCheck, message, about: {}, atUs: world.nowUs });
   }
 
@@ -162,16 +215,15 @@ export class RunningBody {
       },
       // For the matcher `toHold`.
       verdictOf,
-      machines: (name, count, build) => this.#held(() => this.#startMachines(name, count, build)) as never,
+      machines: (...given) => this.#held(() => this.#startMachines(...given)) as never,
       on: (handle, task) => this.#calls.runWith(this.#targetOf(handle), task as never) as never,
       draw: (arbitrary) => this.#draw(arbitrary),
       sleep: (time) => this.waiting.sleep(microseconds(time)),
       until: (condition, { within = '10s', what = 'a condition' } = {}) =>
-        this.waiting.until(condition, microseconds(within), what),
-      eventually: (assertion, options) => {
-        this.#pollers += 1;
-        return this.#held(() => this.#eventually(assertion, options)).finally(() => this.#pollers--);
-      },
+        this.#awaited('sim.until', () => this.#until(condition, microseconds(within), what)),
+      always: (...given: unknown[]) => this.#always(given),
+      eventually: (assertion, options) =>
+        this.#awaited('sim.eventually', () => this.#held(() => this.eventually.assert(assertion, options))),
       kill: (...given: Victims[]) => {
         const last = propertiesOf(given.at(-1));
         const hasOptions =
@@ -196,7 +248,9 @@ export class RunningBody {
   }
 
   #afterTurn(incarnation: Incarnation | undefined): void {
-    const soft = this.#pollers > 0 ? undefined : this.#setting.runner.test.takeSoftError();
+    const soft = this.#waits.includes('sim.eventually')
+      ? undefined
+      : this.#setting.runner.test.takeSoftError();
     if (soft !== undefined) this.fail(soft);
     if (incarnation !== this.#incarnation || this.isFinished || ++this.#turns < turnsMax) return;
     const { world, end } = this.#run;
@@ -242,6 +296,7 @@ export class RunningBody {
     name: string,
     count: number,
     build: Parameters<Objects['start']>[2],
+    options: GroupOptions = {},
   ): Promise<unknown[]> {
     if (
       typeof name !== 'string' ||
@@ -257,6 +312,8 @@ export class RunningBody {
         'the names c1, c2 and so on are reserved for the clients of workloads: choose another one',
       );
     const { objects, waiting } = this;
+    const without = checkedGroupOptions(options);
+    if (without.length > 0) this.#sparing.exempt(name, without);
     const ids = Array.from({ length: count }, (_, index) => `${name}${index + 1}`);
     const owners = objects.start(name, ids, build);
     const built = owners.map((owner) => new Promise((resolve) => owner.whenReady(resolve)));
@@ -267,40 +324,61 @@ export class RunningBody {
     stop();
     await waiting.sleep(1);
     // A fault that was in force before may keep a link from opening.
-    if (!objects.areLinked) await waiting.until(() => objects.areLinked, linkUsMax, 'links').catch(() => {});
+    if (!objects.areLinked) await waiting.becomesTrue(() => objects.areLinked, linkUsMax);
     return owners.map((owner) => objects.handles.of(owner));
   }
 
-  async #eventually(
-    assertion: () => unknown,
-    options: { readonly within?: VirtualTime } = {},
-  ): Promise<void> {
-    if (typeof options !== 'object')
-      throw new TypeError(`write sim.eventually(assertion, { within: ${JSON.stringify(options)} })`);
-    const { world, faults, recorder } = this.#run;
-    const withinUs = microseconds(options.within ?? '30s');
-    const endUs = world.nowUs + withinUs;
-    const settle = () =>
-      faults.started.length > 0 && this.waiting.sleep(Math.min(settleUs, Math.floor(withinUs / 2)));
-    await settle();
-    faults.endAll();
-    await settle();
-    for (let pollUs = pollUsMin; ; pollUs = Math.min(2 * pollUs, pollUsMax)) {
-      const from = recorder.length;
-      try {
-        const result = await assertion();
-        const soft = this.#setting.runner.test.takeSoftError();
-        if (soft !== undefined) throw soft;
-        this.#hasAcceptedLookup ||= result === undefined && seemsToLookUp(assertion);
-        if (result === undefined || result) return;
-        throw new Error(
-          `the assertion of sim.eventually still returned ${result} after ${formatDuration(withinUs)}`,
-        );
-      } catch (error) {
-        if (world.nowUs >= endUs) throw error;
-      }
-      this.repeated.push([from, recorder.length]);
-      await this.waiting.sleep(Math.min(pollUs, endUs - world.nowUs));
+  async #awaited(method: string, wait: () => Promise<void>): Promise<void> {
+    this.#waits.push(method);
+    try {
+      await wait();
+    } finally {
+      this.#waits.splice(this.#waits.indexOf(method), 1);
     }
+  }
+
+  /** Random faults may have taken up all the time, so the condition gets as long again without them. */
+  async #until(condition: () => boolean, withinUs: number, what: string): Promise<void> {
+    const { faults } = this.#setting;
+    const wait = () => this.waiting.becomesTrue(condition, withinUs);
+    if (await wait()) return;
+    const wasDisturbed = faults !== undefined && faults.injected.length > 0;
+    faults?.endAll();
+    if (wasDisturbed && (await faults.held(wait))) return;
+    const again = wasDisturbed ? ', and as long again without random faults' : '';
+    throw new Error(`timed out after ${formatDuration(withinUs)} waiting for ${what}${again}`);
+  }
+
+  #always(given: readonly unknown[]): void {
+    const [handles, invariant] = (given.length === 1 ? [[], given[0]] : given) as [
+      unknown[],
+      (up: unknown[]) => unknown,
+    ];
+    if (!Array.isArray(handles) || typeof invariant !== 'function')
+      throw new TypeError(
+        'sim.always takes handles and a function, as in sim.always(nodes, (up) => expect(…))',
+      );
+    const owners = handles.map((handle) => this.#targetOf(handle).owner);
+    const { assertions } = this.#setting.runner;
+    // Its stack must lead to the line of the test.
+    const violation = new Error();
+    const check = () => {
+      const { count } = assertions;
+      const up = handles.filter((_, at) => owners[at]!.ready !== undefined);
+      const result = this.waiting.evaluate(() => invariant(up), 'sim.always');
+      this.#invariantAssertions += assertions.count - count;
+      const flaw = result && assertions.flawOf(invariant, result.value, count);
+      if (flaw !== undefined)
+        throw Object.assign(violation, { message: `the function of sim.always ${flaw}` });
+    };
+    check();
+    this.waiting.afterEachTurn(() => {
+      try {
+        check();
+      } catch (error) {
+        this.fail(error);
+      }
+      return this.thrown !== undefined;
+    });
   }
 }

@@ -1,17 +1,24 @@
 /** What the two kinds of tests have in common: those whose body makes the calls, and those with a workload. */
 import type { Finding, Outcome } from '../../engine/index.ts';
-import { Crashed } from '../../programs/objects/crashed.ts';
+import type { Fault } from '../../engine/world/spec.ts';
+import type { MethodRecord } from '../../programs/objects/methods.ts';
 import type { Draws } from '../draws.ts';
 import type { TestCase } from '../saved-failures.ts';
+import type { Survivor } from './survivors.ts';
 
-/** What a body has done in one run, as far as a pass may have to warn of it. */
+/** What a body has done in one run, as far as the verdict or the line of a pass depends on it. */
 export interface BodyUsage {
-  /** Whether a machine has ended with something in its `storage`, or with a file. */
-  readonly hasStored: boolean;
-  /** A machine whose closure has returned the same object before and after a crash. */
-  readonly survivor: string | undefined;
-  /** Whether `eventually` has taken `undefined` for success, although its function seems to look something up. */
-  readonly hasAcceptedLookup: boolean;
+  /** Whether a machine has used its `storage` or its disk. */
+  readonly usesStorage: boolean;
+  /** The groups that the default faults have spared, and those that the test has. */
+  readonly standIns: readonly string[];
+  readonly exempted: readonly string[];
+  readonly survivor: Survivor | undefined;
+  readonly methods: readonly MethodRecord[];
+  /** Of the faults that have had an effect. */
+  readonly longestFaultUs: number;
+  /** See `Eventually.cutHoldUs`. */
+  readonly cutHoldUs: number | undefined;
 }
 
 export interface TestRun<Plan> {
@@ -19,7 +26,7 @@ export interface TestRun<Plan> {
   readonly testCase: TestCase<Plan>;
   readonly outcome: Outcome;
   readonly hasFailed: boolean;
-  /** Whether it has ended before the body has, without failing: at a crash, or at `fc.pre`. */
+  /** Whether `fc.pre` has discarded it. */
   readonly isCutShort: boolean;
   /** Whether a failure has ended it before the body had, so that the body's last assertions were never reached. */
   readonly isPreempted: boolean;
@@ -32,6 +39,8 @@ export interface TestRun<Plan> {
   readonly draws: Draws;
   /** The error that has ended it, if the body or a machine has thrown one. */
   readonly thrown: { readonly error: unknown } | undefined;
+  /** If that error is one of `eventually` after its hold: how long the hold was. */
+  readonly relapseUs?: number | undefined;
   /** Only for a recorded run that has failed. */
   explain(): Finding;
 }
@@ -53,6 +62,8 @@ export interface Search<Plan> {
   shrink(failed: TestRun<Plan>, shrinking: ShrinkControl<Plan>): Promise<TestRun<Plan>>;
   /** Similar cases, for a failure that may come at another step once the values of the test have changed. */
   variantsOf(testCase: TestCase<Plan>): TestCase<Plan>[];
+  /** A failure that was saved under other options, as it can run under the present ones. A text says why it cannot. */
+  adapt(saved: TestCase<Plan>): TestCase<Plan> | string;
   /** Whether some faults of a saved failure had no effect when it was run again. */
   isDisarmed(saved: TestCase<Plan>, run: TestRun<Plan>): boolean;
 }
@@ -62,9 +73,14 @@ export const caseOf = <Plan>(seed: string): TestCase<Plan> => ({
   drawn: { seed: seed.split('+')[0]!, paths: [] },
 });
 
-/** The errors of the runs that have ended because the body did not catch a crash. */
-export const crashesIn = (runs: readonly TestRun<unknown>[]): Crashed[] =>
-  runs.flatMap(({ thrown }) => (thrown?.error instanceof Crashed ? thrown.error : []));
+/** Says that a saved failure has a fault of another kind than these, if it has. */
+export function forbiddenIn(
+  faults: readonly { readonly fault: Fault }[],
+  kinds: readonly string[],
+): string | undefined {
+  const kind = faults.map(({ fault }) => fault.kind).find((each) => !kinds.includes(each));
+  return kind && `needs the fault ${kind}, which the test no longer has`;
+}
 
 /** Whether a run is inconclusive for a reason that other seeds will not cure. */
 export const isHopeless = ({ unsupported, nondeterminismSource, reasons }: Outcome): boolean =>

@@ -1,11 +1,13 @@
 /** What a call of `simulate` does. **Read this file first.** */
 
+import { masked } from '../../programs/secrets/secrets.ts';
 import { currentHeartbeat } from '../../sandbox/guards/pump.ts';
 import { loadAcceptedFindings } from '../../sweep/load/accepted-findings.ts';
 import { type CurrentTest, currentTest, mustBeAwaited } from '../current-test.ts';
 import { warnOnce } from '../exits.ts';
 import { asScenarioError } from '../input.ts';
 import type { TestCall } from '../location.ts';
+import { reportOrphans } from '../orphans.ts';
 import { identityOf, SavedFailures } from '../saved-failures.ts';
 import { seedsFor } from '../seeds.ts';
 import { BodySearch } from './body-search.ts';
@@ -32,10 +34,17 @@ export async function simulateAt(location: TestCall, given: readonly unknown[]):
       body as (sim: Sim) => unknown,
     );
     await new SimulatedTest(parts, property).run();
+    if (property === undefined) reportOrphans(parts.runner.test, parts.saved);
   };
   // The property must know of this call before it first waits for a file.
   await mustBeAwaited('simulate', () => (property === undefined ? run() : property.during(run)));
 }
+
+/** The fake timers of Vitest and jest mark their functions. Any mock of `Date` is written in JavaScript, unlike the real one. */
+const hasMockedTime = (): boolean =>
+  'clock' in setTimeout ||
+  'clock' in Date ||
+  !Function.prototype.toString.call(Date).includes('[native code]');
 
 /** @throws ScenarioError if the options are invalid */
 export async function prepare(
@@ -46,9 +55,9 @@ export async function prepare(
 ): Promise<TestParts<unknown>> {
   if (currentHeartbeat() !== undefined)
     throw new TypeError('simulate cannot be called inside another simulation');
-  if ('clock' in setTimeout)
+  if (hasMockedTime())
     throw new TypeError(
-      'simulate has its own virtual time: switch fake timers off first, as with vi.useRealTimers()',
+      'simulate has its own virtual time: switch fake timers off first, as with vi.useRealTimers() or mock.timers.reset()',
     );
   const options = withKnownSpelling(written);
   checkOptions(options);
@@ -59,8 +68,8 @@ export async function prepare(
   const [asBody, { scenario }] = [body as (sim: Sim) => unknown, loaded];
   const search: Search<unknown> =
     workload === undefined
-      ? new BodySearch(loaded, runner, asBody, faults)
-      : new WorkloadSearch(loaded, runner, asBody);
+      ? new BodySearch(loaded, runner, asBody, options)
+      : new WorkloadSearch(loaded, runner, asBody, options);
   const saved = new SavedFailures(test, identityOf({ ...options, seeds: undefined, faults }));
   // Only a workload takes turns with the search strategies.
   const { nemesis: _, ...plain } = scenario;
@@ -77,7 +86,8 @@ export async function prepare(
     acceptedFindings,
     seeds: chosen,
     seedsPerCall: typeof seeds === 'number' ? seeds : 1,
-    hasDefaultFaults: options.faults === undefined,
+    options,
     warn: warnOnce,
+    annotate: (text) => test.annotate(masked(text)),
   };
 }

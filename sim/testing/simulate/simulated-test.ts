@@ -13,8 +13,11 @@ import type { TestLocation } from '../location.ts';
 import type { SavedFailure, SavedFailures, TestCase } from '../saved-failures.ts';
 import { seedInFocus } from '../seeds.ts';
 import { warningsOfPass } from '../warnings.ts';
+import { countingAssertions } from './assertions.ts';
 import { failureError, inconclusiveError, outsideState, unprovenError } from './failure.ts';
 import { evidenceIn, gapTexts, lastingGapTexts } from './gaps.ts';
+import type { AnyOptions } from './options.ts';
+import { passText } from './pass.ts';
 import type { Property } from './property.ts';
 import type { Runner } from './runner.ts';
 import { caseOf, isHopeless, type Search, type TestRun } from './search.ts';
@@ -29,10 +32,11 @@ export interface TestParts<Plan> {
   readonly seeds: readonly string[];
   /** How many seeds each call of a property runs. */
   readonly seedsPerCall: number;
-  /** Whether the test leaves the choice of faults to skerry. */
-  readonly hasDefaultFaults: boolean;
+  readonly options: AnyOptions;
   /** Tells the user something that does not fail the test. */
   warn(text: string): void;
+  /** Attaches a text to the test, which its runner only shows on request. */
+  annotate(text: string): unknown;
 }
 
 export class SimulatedTest<Plan> implements Cases<TestCase<Plan>, TestRun<Plan>> {
@@ -53,16 +57,24 @@ export class SimulatedTest<Plan> implements Cases<TestCase<Plan>, TestRun<Plan>>
   /** @throws SimulationError, or in a property the error that has fast-check discard its values */
   run(): Promise<void> {
     const property = this.#property;
-    if (property !== undefined) return this.#runAsCall(property);
-    return seedInFocus() === undefined ? this.#runAll() : this.#runInFocus();
+    return countingAssertions(() => {
+      if (property !== undefined) return this.#runAsCall(property);
+      return seedInFocus() === undefined ? this.#runAll() : this.#runInFocus();
+    });
+  }
+
+  /** The saved failures that can run under the options that the test has now. */
+  #savedFailures(): TestCase<Plan>[] {
+    const { saved, search, warn } = this.#parts;
+    return saved.read(warn, (failure) => search.adapt(failure));
   }
 
   async #runAll(): Promise<void> {
-    const { search, saved, loaded, location, seeds, hasDefaultFaults, acceptedFindings, warn } = this.#parts;
+    const { search, loaded, location, seeds, options, acceptedFindings, annotate } = this.#parts;
     const last = Number.parseInt(seeds.at(-1)!, 10) || 0;
     const forEvidence = search.seedsBetween(last + 1, last + furtherSeedsMax);
     const { result, runs } = await runCases(this, {
-      saved: saved.read(warn),
+      saved: this.#savedFailures(),
       seeds,
       forEvidence,
       acceptedFindings,
@@ -70,15 +82,16 @@ export class SimulatedTest<Plan> implements Cases<TestCase<Plan>, TestRun<Plan>>
     const error = this.#failureIn(result, runs) ?? this.#flawIn(result, runs);
     if (error !== undefined) throw error;
     if (result.sweep.verdict !== 'passed') throw unprovenError(location, result);
-    this.#warnOf(result, gapTexts(loaded.scenario, hasDefaultFaults, runs));
+    this.#warnOf(result, gapTexts(loaded.scenario, runs));
+    await annotate(passText(result, runs, options));
   }
 
   /** A call of a property cannot know whether it is the last, so it only counts if all runs so far would pass together. */
   async #runAsCall(property: Property<Plan>): Promise<void> {
-    const { search, saved, location, seedsPerCall, acceptedFindings, warn } = this.#parts;
+    const { search, location, seedsPerCall, acceptedFindings } = this.#parts;
     const { failure, earlier } = property;
     const { result, runs } = await runCases(this, {
-      saved: failure === undefined ? saved.read(warn) : search.variantsOf(failure),
+      saved: failure === undefined ? this.#savedFailures() : search.variantsOf(failure),
       seeds: search.seedsBetween(...property.takeSeeds(seedsPerCall)),
       ...{ earlier, acceptedFindings },
     });
@@ -94,15 +107,20 @@ export class SimulatedTest<Plan> implements Cases<TestCase<Plan>, TestRun<Plan>>
     if (fate === 'hopeless') throw property.endedBy(unprovenError(location, result));
   }
 
-  /** Runs the seed in `SKERRY_SEED`, and prints its events. */
+  /** Runs the seed in `SKERRY_SEED`, and prints its events. A failure is then shrunk and saved like any other. */
   async #runInFocus(): Promise<void> {
-    const { search, location, loaded, seeds, acceptedFindings } = this.#parts;
+    const { search, runner, location, loaded, seeds, acceptedFindings } = this.#parts;
     const seed = seeds[0]!;
     const run = await search.run(caseOf(seed), 'full');
     const { outcome } = run;
     print(printableLines([`seed ${seed}: ${outcome.verdict}`, ...traceLines(masked(outcome))]));
-    if (outcome.verdict === 'inconclusive' || !looksTolerated(loaded, outcome, acceptedFindings))
-      throw failureError(location, run, { seed, notes: [] });
+    if (outcome.verdict !== 'inconclusive' && looksTolerated(loaded, outcome, acceptedFindings)) return;
+    const again =
+      run.hasFailed &&
+      (await runner.muted(() => runCases(this, { saved: [], seeds: [seed], acceptedFindings })));
+    throw (
+      (again && this.#failureIn(again.result, again.runs)) || failureError(location, run, { seed, notes: [] })
+    );
   }
 
   /** The error for the failure that ends the test, if there is one. */
@@ -118,7 +136,11 @@ export class SimulatedTest<Plan> implements Cases<TestCase<Plan>, TestRun<Plan>>
   #errorAsFound(run: TestRun<Plan>): Error {
     const { location, saved } = this.#parts;
     const origin = this.#isOnlyRun(run)
-      ? { savedIn: saved.file, notes: ['this failure was saved earlier, and was the only run'] }
+      ? {
+          savedIn: saved.file,
+          isBySeed: false,
+          notes: ['this failure was saved earlier, and was the only run'],
+        }
       : { notes: [] };
     return failureError(location, run, { seed: run.testCase.seed, ...origin });
   }
@@ -194,7 +216,7 @@ export class SimulatedTest<Plan> implements Cases<TestCase<Plan>, TestRun<Plan>>
   }
 
   evidenceIn(runs: readonly TestRun<Plan>[]): CountedRuns {
-    return evidenceIn(this.#parts.loaded, runs);
+    return evidenceIn(this.#parts.loaded, runs, this.#parts.options.meantToFail);
   }
 
   examinerOf(runs: readonly TestRun<Plan>[]): Examiner {
@@ -251,7 +273,12 @@ export class SimulatedTest<Plan> implements Cases<TestCase<Plan>, TestRun<Plan>>
         ...(saved.problem === undefined ? [] : [saved.problem]),
       ];
       const savedIn = saved.problem === undefined ? saved.file : undefined;
-      return failureError(location, shown, { seed: failed.testCase.seed, notes, savedIn });
+      return failureError(location, shown, {
+        seed: failed.testCase.seed,
+        notes,
+        savedIn,
+        isBySeed: this.#property === undefined,
+      });
     });
   }
 

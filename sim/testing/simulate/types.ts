@@ -81,6 +81,21 @@ interface WaitOptions {
   readonly within?: VirtualTime;
 }
 
+/** Options for `sim.eventually`. */
+export interface EventuallyOptions extends WaitOptions {
+  /**
+   * How long the system goes on before the assertion must hold again. With `0`, one success is enough. Default: a virtual minute, or until
+   * its pending timers of up to an hour have fired, but at most 3,000 events. In the body of a test with a `workload`, the default is `0`.
+   */
+  readonly holdFor?: VirtualTime;
+}
+
+/** Options for `sim.machines`. */
+export interface GroupOptions {
+  /** The kinds of random faults that these machines are spared, for example because they stand in for a service that you trust. */
+  readonly without?: readonly ('kill' | 'clock' | 'pause' | 'disk')[];
+}
+
 /**
  * The simulation of one seed. Timers, clocks and random numbers are simulated in the body, too. A fault is in effect when the method that
  * starts it returns, and lasts until it is healed.
@@ -101,6 +116,7 @@ export interface Sim {
     name: string,
     count: Count,
     build: (machine: MachineApi) => T,
+    options?: GroupOptions,
   ): Promise<Tuple<Built<Awaited<T>>, Count>>;
   /** Runs a task on the machine of a handle, with the object itself. Use it for generic methods, whose types a handle loses. */
   on<T, Result>(
@@ -115,15 +131,26 @@ export interface Sim {
    * Waits until a condition is true, while faults go on. It is evaluated after every turn of every machine.
    *
    * @param options `what` describes the condition in the error.
-   * @throws Error if it is still false after `options.within` (default: 10 virtual seconds).
+   * @throws Error if it is still false after `options.within` (default: 10 virtual seconds), and after as long again without random faults.
    */
   until(condition: () => boolean, options?: WaitOptions & { readonly what?: string }): Promise<void>;
   /**
-   * Ends all faults, and repeats an assertion until it neither throws nor returns a falsy value other than `undefined`. No random fault hits meanwhile.
+   * Ends all faults, and repeats an assertion until it succeeds. The system then goes on for a while, and the assertion must succeed once
+   * more. No random fault hits meanwhile.
    *
-   * @throws the last error of the assertion after `options.within` (default: 30 virtual seconds).
+   * It has not succeeded if it throws, returns a falsy value, or leaves a call unawaited. Nor has it if it returns `undefined`, an empty
+   * collection or a list with a gap, unless it has made an assertion or has no `return` with a value.
+   *
+   * @throws the last error of the assertion after `options.within` (default: 30 virtual seconds), or its error after `options.holdFor`.
    */
-  eventually(assertion: () => unknown, options?: WaitOptions): Promise<void>;
+  eventually(assertion: () => unknown, options?: EventuallyOptions): Promise<void>;
+  /**
+   * States an invariant, which is evaluated now and after every turn of every machine. It gets those of the handles whose machines are up,
+   * and can read their properties and getters. The test fails as soon as it does not succeed, by the rules of `eventually`.
+   */
+  always<Handle extends object>(handles: readonly Handle[], invariant: (up: Handle[]) => unknown): void;
+  /** Without handles, the invariant is skipped while it reads from a machine that is down. */
+  always(invariant: () => unknown): void;
 
   /** Crashes machines. `storage` says what happens to their files, and defaults to `lose-unsynced`. */
   kill(machines: Victims, options: { readonly storage: Storage }): InjectedFault;

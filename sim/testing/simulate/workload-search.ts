@@ -13,20 +13,24 @@ import {
 import type { TestSetUp } from '../../engine/run/drivers/set-up.ts';
 import { focusedOn } from '../../engine/run/judging/causes.ts';
 import { missingParts, type Profile } from '../../engine/run/profile/profile.ts';
+import { restartsAll } from '../../engine/scenario/catalogue/stall.ts';
+import { isOpen } from '../../engine/scenario/open.ts';
 import { measureSystem } from '../../engine/search/profile/measure.ts';
 import { partsFor } from '../../engine/search/profile/needs.ts';
 import { asShrunk } from '../../engine/search/shrink/shrunk.ts';
 import { simulate } from '../../engine/search/simulate.ts';
 import { hasOnlyWarnings } from '../../engine/search/sweep.ts';
 import { hadFaults } from '../../engine/search/unproven.ts';
+import type { Fault } from '../../engine/world/spec.ts';
 import { exporterOf, homesOf, lackOfMember, type Offer, offersIn } from '../../programs/objects/exporters.ts';
 import type { ObjectMachine, RunningObject } from '../../programs/objects/running-object.ts';
 import type { Loaded } from '../../sweep/load/load.ts';
 import { type DrawnValues, Draws } from '../draws.ts';
 import type { TestCase } from '../saved-failures.ts';
+import { type AnyOptions, faultsDefault } from './options.ts';
 import type { Runner } from './runner.ts';
 import { RunningBody } from './running-body.ts';
-import { caseOf, type Search, type ShrinkControl, type TestRun } from './search.ts';
+import { caseOf, forbiddenIn, type Search, type ShrinkControl, type TestRun } from './search.ts';
 import type { Sim } from './types.ts';
 
 type WorkloadRun = TestRun<Scenario>;
@@ -54,11 +58,12 @@ export class WorkloadSearch implements Search<Scenario> {
   readonly #loaded: Loaded;
   readonly #runner: Runner;
   readonly #body: (sim: Sim) => unknown;
+  readonly #faults: AnyOptions['faults'];
   /** That of the test's own scenario. A plan needs none. */
   #profile: Profile | undefined;
 
-  constructor(loaded: Loaded, runner: Runner, body: (sim: Sim) => unknown) {
-    [this.#loaded, this.#runner, this.#body] = [loaded, runner, body];
+  constructor(loaded: Loaded, runner: Runner, body: (sim: Sim) => unknown, { faults }: AnyOptions) {
+    [this.#loaded, this.#runner, this.#body, this.#faults] = [loaded, runner, body, faults];
   }
 
   seedsBetween(from: number, to: number): string[] {
@@ -109,6 +114,31 @@ export class WorkloadSearch implements Search<Scenario> {
 
   variantsOf(testCase: TestCase<Scenario>): TestCase<Scenario>[] {
     return [testCase];
+  }
+
+  /** Its faults and its operations stay. What is expected of the objects is what the test says now. */
+  adapt(saved: TestCase<Scenario>): TestCase<Scenario> | string {
+    const { plan } = saved;
+    if (plan === undefined) return saved;
+    const { workload, checks, warnings } = this.#loaded.scenario;
+    if (plan.workload?.type !== workload.type) return 'was found with another workload, or with none';
+    const kinds = this.#faults ?? faultsDefault;
+    const restart: Fault = { kind: 'kill', targets: 'all', storage: 'keep' };
+    const faults = [...plan.faults, ...(restartsAll(plan.readBack) ? [{ fault: restart }] : [])];
+    const options = {
+      ...plan.workload.options,
+      ...Object.fromEntries(
+        Object.entries(workload.options).filter(
+          ([name]) => !isOpen(this.#loaded.scenario, `workload.${name}`),
+        ),
+      ),
+    };
+    return (
+      forbiddenIn(faults, kinds) ?? {
+        ...saved,
+        plan: { ...plan, checks, warnings, workload: { ...plan.workload, options } } as Scenario,
+      }
+    );
   }
 
   isDisarmed({ plan }: TestCase<Scenario>, { outcome }: WorkloadRun): boolean {
@@ -169,7 +199,13 @@ export class WorkloadSearch implements Search<Scenario> {
       };
       const draws = new Draws(drawn);
       const onBoot = ({ owner }: RunningObject) => owner.whenReady(offer);
-      const body = new RunningBody(run, host, { runner: this.#runner, draws, recording: 'none', onBoot });
+      const body = new RunningBody(run, host, {
+        runner: this.#runner,
+        draws,
+        recording: 'none',
+        hasDefaultFaults: this.#faults === undefined,
+        onBoot,
+      });
       const onReturn = (result: unknown) => {
         const returned = [result ?? []].flat();
         offers = offersIn(returned, body.objects.handles);

@@ -43,15 +43,6 @@ describe('a test that asks for faults', () => {
     expect((await failure({ seeds: 2 }, () => fc.pre(false))).message).toContain('discarded every run');
   });
 
-  test('does not pass if its runs end at a crash', async () => {
-    const { message } = await failure(calm, async (sim) => {
-      const [node] = await sim.machines('n', 1, () => ({ wait: () => sim.sleep('1s') }));
-      setTimeout(() => sim.kill(node), 5);
-      await node.wait();
-    });
-    expect(message).toMatch(/runs ended at a crash.*n1 crashed during wait/);
-  });
-
   test('does not pass if its checks have had nothing to judge', async () => {
     expect((await failure({ ...calm, checks: ['linearizable'] }, () => {})).message).toContain(
       'inconclusive',
@@ -65,40 +56,7 @@ describe('a pass warns', () => {
     await lab.simulate(...given);
     return lab.warnings;
   };
-  /** An application that writes to a database on another machine. */
-  const writes = (onCrash?: () => void) => async (sim: Sim) => {
-    const [db] = await sim.machines('db', 1, ({ storage }) => ({ put: () => void storage.set('a', 1) }));
-    const [app] = await sim.machines('app', 1, () => ({ put: () => db.put().catch(() => {}) }));
-    await app.put().catch(onCrash);
-  };
-
-  test('of runs that have ended at a crash, unless the body catches that', async () => {
-    const options = { faults: ['kill', 'packet'] } as const;
-    expect(await warningsOf(options, writes())).toEqual([expect.stringContaining('app1 crashed during put')]);
-    expect(
-      await warningsOf(
-        options,
-        writes(() => {}),
-      ),
-    ).toEqual([]);
-  });
-
-  test('that stored data have met no crash, unless the test has chosen its faults', async () => {
-    expect(await warningsOf({}, writes())).toEqual([expect.stringContaining("'kill'")]);
-    expect(await warningsOf({ faults: ['packet'] }, writes())).toEqual([]);
-  });
-
-  test('of that also for files that are never synced', async () => {
-    const warnings = await warningsOf({ seeds: 5 }, async (sim) => {
-      const [db] = await sim.machines('db', 1, ({ disk }) => ({
-        put: () => disk.write('a', 0, Uint8Array.of(1)),
-      }));
-      await db.put();
-    });
-    expect(warnings).toContainEqual(expect.stringContaining("'kill'"));
-  });
-
-  test('of an object that has outlived a crash', async () => {
+  test('of an object that has outlived a crash without a visible change', async () => {
     const restarts = (build: () => object) => async (sim: Sim) => {
       sim.kill(await sim.machines('n', 1, build)).heal();
       await sim.sleep('1s');
@@ -116,23 +74,6 @@ describe('a pass warns', () => {
         restarts(() => new Map()),
       ),
     ).toEqual([]);
-  });
-
-  test.each<[string, () => unknown, number]>([
-    ['a lookup that has found nothing', () => [1].find((each) => each === 2), 1],
-    ['a lookup that has found something', () => [1].find((each) => each === 1), 0],
-    ['a property that is missing', () => [1][1], 1],
-    ['a function that may assert something', () => console.assert([1].at(0)), 0],
-    ['an assertion', () => expect(1).toBe(1), 0],
-    [
-      'a call in braces',
-      () => {
-        [1].pop();
-      },
-      0,
-    ],
-  ])('of undefined from eventually only if that may mean "not yet": %s', async (_, assertion, count) => {
-    expect(await warningsOf(calm, (sim) => sim.eventually(assertion))).toHaveLength(count);
   });
 
   test('that no message was sent, unless it has no faults of the network', async () => {
@@ -168,10 +109,9 @@ describe('a failure', () => {
     };
     const lab = new Lab();
     expect((await lab.failure({}, body)).message).toMatch(/This run needs the duplicated add[^,]*\.\n/);
-    vi.stubEnv('SKERRY_SEED', lab.saved[0]!.seed);
-    vi.spyOn(console, 'log').mockImplementation(() => {});
-    onTestFinished(() => void vi.unstubAllEnvs().restoreAllMocks());
-    expect((await failure({}, body)).message).not.toContain('needs');
+    const unshrunk = new Lab();
+    unshrunk.isLate = () => true;
+    expect((await unshrunk.failure({}, body)).message).not.toContain('needs');
   });
 
   test('shows the retry that has done the harm, and does not count the polls of eventually', async () => {
@@ -184,7 +124,7 @@ describe('a failure', () => {
         return { add, total };
       });
       const add = (id: number): Promise<void> => db.add(id).catch(() => add(id));
-      const [app] = await sim.machines('app', 1, () => ({ add }));
+      const [app] = await sim.machines('app', 1, () => ({ add }), { without: ['kill'] });
       await app.add(7);
       await sim.eventually(async () => expect(await db.total()).toBe(1));
     });
@@ -194,7 +134,7 @@ describe('a failure', () => {
 
   test('looks like the error of the test, and has its smallest values and faults', async () => {
     const lab = new Lab();
-    const error = await lab.failure({}, lateCopy.body(true));
+    const error = await lab.failure({ faults: ['partition', 'packet', 'pause'] }, lateCopy.body(true));
     expect(error).toMatchObject({ name: 'SimulationError', operator: '==' });
     expect(error.stack).toMatch(/\n +at .*subjects\.ts:\d+/);
     expect(error.message).toMatch(/drawn: \[ (0, 1|1, 0) \]/);
@@ -266,12 +206,28 @@ describe('a failure', () => {
 
   test.each([
     ['its message has another name', {}, 'plus', 'do not take effect'],
-    ['the test has other faults', { faults: ['partition'] }, 'add', 'other options'],
+    ['the test has other faults', { faults: ['partition'] }, 'add', 'needs the fault packet'],
   ] as const)('says that it tests nothing any more if %s', async (_, options, type, warning) => {
     const lab = new Lab();
     await lab.failure({}, additions('add', true));
     await lab.simulate({ ...options, seeds: 10 }, additions(type, false));
     expect(lab.warnings).toEqual([expect.stringContaining(warning)]);
+  });
+
+  test('still runs first under other options that allow its faults', async () => {
+    const lab = new Lab();
+    await lab.failure({ faults: ['partition', 'packet', 'pause'] }, additions('add', true));
+    expect((await lab.failure({ seeds: 1 }, additions('add', true))).message).toContain('was the only run');
+  });
+
+  test('ends with a command that repeats it, and shrinks and saves it where it was not saved', async () => {
+    const { message } = await failure({}, additions('add', true));
+    vi.stubEnv('SKERRY_SEED', /SKERRY_SEED=(\d+) npx vitest run/.exec(message)![1]);
+    vi.spyOn(console, 'log').mockImplementation(() => {});
+    onTestFinished(() => void vi.unstubAllEnvs().restoreAllMocks());
+    const lab = new Lab();
+    expect((await lab.failure({}, additions('add', true))).message).toContain('This run needs');
+    expect(lab.saved[0]!.plan.faults).toHaveLength(1);
   });
 
   test('in a damaged file is not ignored', async () => {

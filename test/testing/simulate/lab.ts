@@ -23,6 +23,7 @@ export class Lab {
   readonly folder = mkdtempSync(join(tmpdir(), 'skerry-simulate-'));
   readonly file = join(this.folder, '__skerry__', 'a.test.ts.json');
   readonly warnings: string[] = [];
+  readonly annotations: string[] = [];
   isLate = () => false;
 
   constructor() {
@@ -45,7 +46,14 @@ export class Lab {
     };
     const run = async () => {
       const parts = await prepare(location, current, options, body);
-      await new SimulatedTest({ ...parts, warn: (text) => this.warnings.push(text) }, property).run();
+      await new SimulatedTest(
+        {
+          ...parts,
+          warn: (text) => this.warnings.push(text),
+          annotate: (text) => this.annotations.push(text),
+        },
+        property,
+      ).run();
     };
     await (property === undefined ? run() : property.during(run));
   }

@@ -200,7 +200,7 @@ describe('a handle', () => {
     }));
 
   test('passes a TypeError on to the machine that has called', () =>
-    passes(calm, async (sim) => {
+    passes({ ...calm, meantToFail: ['parse'] }, async (sim) => {
       const [server] = await sim.machines('server', 1, () => ({
         parse: (text: string) => new URL(text).host,
       }));
@@ -381,7 +381,7 @@ describe('sim.eventually', () => {
 
   test.each([false, 0, null])('does not take %s for a pass', async (result) => {
     const { message } = await failure(calm, (sim) => sim.eventually(() => result));
-    expect(message).toContain(`still returned ${result}`);
+    expect(message).toContain(`sim.eventually returned ${result}`);
   });
 
   test('must be awaited', async () => {

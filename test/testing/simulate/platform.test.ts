@@ -30,6 +30,9 @@ async function passedOn(clock: () => number): Promise<number> {
   return Math.round(clock() - from);
 }
 
+const inSqlite = (expression: string) =>
+  new sqlite.DatabaseSync(':memory:').prepare(`select ${expression} as value`).get()!.value;
+
 const onMachine = (feature: () => unknown) => async (sim: Parameters<Parameters<typeof passes>[1]>[0]) => {
   const [node] = await sim.machines('n', 1, () => ({ feature }));
   return node.feature();
@@ -37,6 +40,16 @@ const onMachine = (feature: () => unknown) => async (sim: Parameters<Parameters<
 
 test.each<[string, () => unknown, unknown]>([
   ['Date', () => passedOn(() => Date.parse(new Date().toJSON())), 60_000],
+  [
+    'UUIDv7',
+    () =>
+      passedOn(() =>
+        Number.parseInt((nodeCrypto as Untyped).randomUUIDv7().replace('-', '').slice(0, 12), 16),
+      ),
+    60_000,
+  ],
+  ['the time stamps of events', () => passedOn(() => new Event('a').timeStamp), 60_000],
+  ["SQLite's clock", () => passedOn(() => 1000 * Number(inSqlite('unixepoch()'))), 60_000],
   ['performance.now', () => passedOn(() => performance.now()), 60_000],
   ['process.hrtime', () => passedOn(() => Number(process.hrtime.bigint()) / 1e6), 60_000],
   ['process.uptime', () => passedOn(() => 1000 * process.uptime()), 60_000],
@@ -232,4 +245,19 @@ test.concurrent.for([1, 2])('concurrent tests have their own time: %d', async (s
     await timers.setTimeout(1000 * seconds);
     expect(Date.now() - from).toBe(1000 * seconds);
   });
+});
+
+test("SQLite's random numbers follow from the seed", async () => {
+  const drawn = new Set<unknown>();
+  await passes({ faults: [], seeds: 1 }, async (sim) =>
+    drawn.add(await onMachine(() => inSqlite('hex(randomblob(8))'))(sim)),
+  );
+  expect(drawn.size).toBe(1);
+});
+
+test('a mocked Date is refused like fake timers', async () => {
+  vi.setSystemTime('2030-01-01');
+  await expect(passes(calm, () => {}).finally(() => vi.useRealTimers())).rejects.toThrow(
+    'switch fake timers off',
+  );
 });

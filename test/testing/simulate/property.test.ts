@@ -64,20 +64,6 @@ test('with faults: [], nothing is discarded', async () => {
   expect(await checkProperty(property, { numRuns: 10 })).toMatchObject({ failed: false, numSkips: 0 });
 });
 
-test('a property warns of runs that have ended at a crash', async () => {
-  const lab = new Lab();
-  const body = async (sim: Sim) => {
-    const [db] = await sim.machines('db', 1, () => ({ put() {} }));
-    const [app] = await sim.machines('app', 1, () => ({ put: () => db.put().catch(() => {}) }));
-    await app.put();
-  };
-  await fc.assert(
-    fc.property(lists, () => lab.simulate({ faults: ['kill', 'packet'] }, body)),
-    { numRuns: 30 },
-  );
-  expect(lab.warnings).toContainEqual(expect.stringContaining('app1 crashed during put'));
-});
-
 test('a property may abandon its call, as fast-check does when its time is up', async () => {
   const calls: Promise<unknown>[] = [];
   onTestFinished(async () => void (await Promise.all(calls)));

@@ -138,7 +138,10 @@ export const subjects: Readonly<Record<string, Subject>> = {
       const lists = await sim.machines('n', 3, (m) => yjsList(m, isFaulty));
       const added: number[] = [];
       for (const [item, at] of sim.draw(fc.array(fc.nat(2))).entries())
-        await lists[at]!.push([item]).then(() => added.push(item));
+        await lists[at]!.push([item]).then(
+          () => added.push(item),
+          () => {},
+        );
       await sim.eventually(async () => {
         const first = await lists[0].toArray();
         assert(added.every((item) => first.includes(item)));

@@ -1,5 +1,5 @@
 /** The workload of each contract can drive objects. `subjects.ts` has stores, a lock and a bank. */
-import { expect, test } from 'vitest';
+import { describe, expect, test } from 'vitest';
 import { logContract, report } from '../../../protocols/contracts/index.ts';
 import { Refused } from '../../../protocols/host.ts';
 import type { Sim } from '../../../sim/testing/simulate/types.ts';
@@ -90,4 +90,81 @@ test.each<[string, (sim: Sim) => unknown]>([
   ['needs put(key, value) or cas(key, from, to)', (sim) => sim.machines('n', 1, () => ({ get: () => null }))],
 ])('a mistake in the body is named: %s', async (text, body) => {
   expect((await failure({ workload: 'kv' }, body)).message).toContain(text);
+});
+
+describe('the result of a method', () => {
+  const brief = { faults: [], seeds: 3 } as const;
+  const lock = (yes: unknown, no: unknown) => (sim: Sim) =>
+    sim.machines('db', 1, () => {
+      const held = new Set<string>();
+      return {
+        acquire: (key: string) => (held.has(key) ? no : held.add(key) && yes),
+        release: (key: string) => void held.delete(key),
+      };
+    });
+
+  test.each([0, undefined])('accuses no lock that says no with %s, but names the convention', async (no) => {
+    const { message } = await failure({ workload: 'mutex', ...brief }, lock(1, no));
+    expect(message).toContain('return false if the lock is taken');
+  });
+
+  test('is no acknowledgement if a put returns false', () =>
+    passes({ workload: 'kv', faults: ['partition'], seeds: 10 }, async (sim) => {
+      const [db] = await database(sim);
+      return sim.machines('app', 2, () => ({
+        get: db.get,
+        put: (key: string, value: number) =>
+          db.set(key, value).then(
+            () => true,
+            () => false,
+          ),
+      }));
+    }));
+});
+
+describe('the default faults', () => {
+  /** The faulty application acknowledges a write a second before it stores it. */
+  const buffering = (isFaulty: boolean) => (sim: Sim) =>
+    sim.machines('app', 1, ({ storage }) => {
+      const latest = new Map(storage);
+      return {
+        get: (key: string) => latest.get(key),
+        put(key: string, value: number) {
+          if (isFaulty) setTimeout(() => storage.set(key, value), 1000);
+          else storage.set(key, value);
+          latest.set(key, value);
+        },
+      };
+    });
+
+  test('crash what stores, and the failure still runs under other options', async () => {
+    const lab = new Lab();
+    await passes({ workload: 'kv', seeds: 10 }, buffering(false));
+    expect((await lab.failure({ workload: 'kv' }, buffering(true))).message).toMatch(/seed \S+ failed/);
+    const again = await lab.failure({ workload: 'kv', faults: ['kill'], seeds: 1 }, buffering(true));
+    expect(again.message).toContain('was the only run');
+  });
+
+  test('spare a stand-in, also in the last restart', () =>
+    passes({ workload: 'kv', ...few }, async (sim) => {
+      const [db] = await sim.machines('db', 1, () => new Map<string, number>());
+      return sim.machines('app', 1, ({ storage }) => {
+        storage.set('boots', (storage.get('boots') ?? 0) + 1);
+        return {
+          get: (key: string) => db.get(key),
+          put: async (key: string, value: number) => void (await db.set(key, value)),
+        };
+      });
+    }));
+});
+
+test('data that outlive a crash of all machines without being stored keep a test from passing', async () => {
+  const { message } = await failure({ workload: 'kv', faults: ['kill'], seeds: 5 }, (sim) => {
+    const data = new Map<string, number>();
+    return sim.machines('db', 1, () => ({
+      get: (key: string) => data.get(key),
+      put: (key: string, value: number) => void data.set(key, value),
+    }));
+  });
+  expect(message).toContain('was read back after all machines had been down');
 });

@@ -112,7 +112,9 @@ export async function readAfterRestart(run: Run, client: LastClient): Promise<vo
   const forUs = withinOutage(finalDownUs, run.scenario);
   const storage = ending.readBack === 'restart' ? 'keep' : 'lose-all';
   world.at(world.nowUs, () => {
-    const targets = world.serverMachines.filter(({ up }) => up).map(({ id }) => id);
+    const targets = world.serverMachines
+      .filter((machine) => machine.up && !world.spares?.(machine, 'kill'))
+      .map(({ id }) => id);
     startFinal(run, { kind: 'kill', targets, storage }, { label: restartLabel, forUs });
   });
   await client.rest(finalDownUs + 1);

@@ -48,6 +48,8 @@ export class StepFaultChooser {
   readonly #kindCount: number;
   /** For each type of step that has occurred: the kinds that this seed aims at it, each as often as its weight says. */
   readonly #kinds = new Map<StepType, AimedFault[]>();
+  /** The kinds from which all machines have been spared so far. */
+  #waiting: readonly FaultKind[];
   readonly #lengthsUs: () => number[];
   /** How often each kind of step has occurred, whatever its machines are. */
   readonly #seen = new Map<unknown, number>();
@@ -61,6 +63,7 @@ export class StepFaultChooser {
       random.pick(kindCounts),
     ];
     const { permissions } = nemesis;
+    this.#waiting = allowed;
     const mayHitGroup =
       isOpen(given, 'nemesis.targets') || (permissions.mayTargetAll && permissions.downMax === undefined);
     let left = aimedFaultsFor('tests').filter(
@@ -88,7 +91,9 @@ export class StepFaultChooser {
       (step.type === 'operation' || step.type === 'sending' ? 2 : 1) * Math.max(3, this.#seen.size);
     if (random.below(Math.ceil((this.#odds + this.#slope * seen) * rarity)) >= 3) return undefined;
     const kind = random.pick(kinds);
-    const fault = kind.build({ victim: random.pick(victims), message: step.message }, this.#nemesis);
+    const open = victims.filter((machine) => !this.#nemesis.permissions.spares(machine, kind.needs[0]));
+    if (open.length === 0) return undefined;
+    const fault = kind.build({ victim: random.pick(open), message: step.message }, this.#nemesis);
     if (kind.forUs !== undefined) return { fault, forUs: kind.forUs };
     if (random.below(2) === 0) return { fault, forUs: random.pick(this.#lengthsUs()) };
     return {
@@ -98,12 +103,14 @@ export class StepFaultChooser {
     };
   }
 
-  /** Favourites that suit no step of this test, such as resets without links, make room for others. */
+  /** Favourites that suit no step or no machine of this test, such as resets without links, make room for others. */
   #kindsFor(type: StepType): AimedFault[] {
-    if (!this.#kinds.has(type)) {
+    const waiting = this.#waiting.filter((kind) => !this.#nemesis.permissions.leavesTargetFor(kind));
+    if (!this.#kinds.has(type) || waiting.length < this.#waiting.length) {
+      this.#waiting = waiting;
       const types = [...this.#kinds.keys(), type];
       const used = this.#ranking
-        .filter(({ at }) => types.some((each) => at.includes(each)))
+        .filter(({ at, needs }) => !waiting.includes(needs[0]) && types.some((each) => at.includes(each)))
         .slice(0, this.#kindCount);
       for (const each of types) this.#kinds.set(each, weighted(used.filter(({ at }) => at.includes(each))));
     }

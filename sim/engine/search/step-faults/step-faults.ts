@@ -93,6 +93,11 @@ export class StepFaults {
     }
   }
 
+  /** Ends the faults that are in force, but none that the test has started itself. */
+  endAll(): void {
+    for (const { started } of this.injected) this.#run.faults.endNow(started);
+  }
+
   /** How long the test pauses before its next call. */
   drawPauseUs(): number {
     if (this.#paceUs === 0 || this.#holds > 0) return 0;

@@ -85,6 +85,7 @@ export class SimulatedDisk implements Disk {
   }
 
   list(): Promise<string[]> {
+    this.#incarnation.machine.usesStorage = true;
     return this.#read('list', '', () => this.#files.list(this.#prefix));
   }
 
@@ -129,6 +130,7 @@ export class SimulatedDisk implements Disk {
   #name(file: string): string {
     const known = this.#names.get(file);
     if (known !== undefined) return known;
+    this.#incarnation.machine.usesStorage = true;
     const isSafe = /^[\w.-]+(\/[\w.-]+)*$/.test(file) && !/(^|\/)\.\.?(\/|$)/.test(file);
     if (!isSafe) throw new TypeError(`'${file}' is not a file name; expected letters, digits and . _ - /`);
     const name = this.#prefix + file;

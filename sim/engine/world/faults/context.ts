@@ -35,6 +35,8 @@ export interface FaultOptions {
   readonly damage?: DamageBudget;
   /** Whether a clock fault skips clocks that are already wrong, because two errors would add up. Default: false. */
   readonly skipsWrongClocks?: boolean;
+  /** The machines that the fault leaves out, whatever its targets are. Default: none. */
+  readonly isSpared?: ((machine: Machine) => boolean) | undefined;
 }
 
 /** Counts the faults that keep a machine in some state, such as paused. Only the last one to end may restore it. */
@@ -96,7 +98,10 @@ export class FaultContext {
 
   /** Chooses targets for a fault that leaves them able to work. */
   targets(targets: Targets): Machine[] {
-    return this.choose(targets, this.servers);
+    const { isSpared } = this.options;
+    if (isSpared === undefined) return this.choose(targets, this.servers);
+    const isOpen = (machine: Machine) => !isSpared(machine);
+    return this.choose(targets, this.servers.filter(isOpen)).filter(isOpen);
   }
 
   /** Chooses targets for a fault that takes them down, pauses them or cuts them off: no more than `downMax` allows. */

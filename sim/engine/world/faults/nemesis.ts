@@ -126,7 +126,11 @@ export class Nemesis {
   /** Draws the kind of the next fault. */
   draft(): FaultDraft {
     const label = this.nextLabel();
-    const { faults, failsSyncs } = this.spec;
+    const { failsSyncs } = this.spec;
+    const usable = this.spec.faults.filter(
+      ({ kind, weight }) => weight > 0 && this.permissions.leavesTargetFor(kind),
+    );
+    const faults = usable.length > 0 ? usable : this.spec.faults;
     const { choices } = this.#world;
     // Programs that never sync keep all their faults for the other kinds.
     if (
@@ -188,7 +192,7 @@ export class Nemesis {
    */
   inject(
     wanted: Fault,
-    options: Omit<FaultOptions, 'downMax' | 'skipsWrongClocks'>,
+    options: Omit<FaultOptions, 'downMax' | 'skipsWrongClocks' | 'isSpared'>,
   ): StartedFault | undefined {
     const fault = this.warmUp.isOver ? this.permissions.limit(wanted) : undefined;
     if (fault === undefined) return undefined;
@@ -198,6 +202,7 @@ export class Nemesis {
       forUs: options.forUs && Math.min(options.forUs, outageUsMax),
       downMax: this.permissions.downMax,
       skipsWrongClocks: (offsetUsMax ?? driftPpmMax) !== undefined,
+      isSpared: (machine: Machine) => this.permissions.spares(machine, fault.kind),
     };
     const started = this.#faults.start(fault, { ...options, ...limits });
     if (started !== undefined && options.forUs === undefined && outageUsMax < Infinity)

@@ -159,6 +159,17 @@ export class Permissions {
     );
   }
 
+  /** Whether a test keeps faults of this kind from a machine. That may change as the run shows what the machine does. */
+  spares(machine: Machine, kind: FaultKind): boolean {
+    return this.#world.spares?.(machine, kind) === true;
+  }
+
+  /** Whether some server is not spared faults of this kind at this moment. */
+  leavesTargetFor(kind: FaultKind): boolean {
+    const { spares, serverMachines } = this.#world;
+    return spares === undefined || serverMachines.some((machine) => !spares(machine, kind));
+  }
+
   /** Like `mayTarget`, for a kill. */
   mayKill(machine: Machine): boolean {
     const isSpared = this.#spec.clients === 'stay up' && this.#world.clientMachines.includes(machine);

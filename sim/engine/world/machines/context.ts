@@ -84,6 +84,7 @@ export interface MachineContext {
   readonly id: HostId;
   readonly clock: MachineClock;
   readonly files: StoredFiles;
+  usesStorage: boolean;
   readonly sharesDisk: boolean;
   readonly output: ProgramOutput;
   /** When each line of its standard error was printed, in virtual microseconds. */

@@ -82,6 +82,8 @@ export class Machine implements MachineContext {
   staysDown = false;
   /** Whether the machine reboots before its program starts again. */
   #needsReboot = false;
+  /** Whether its code has read or written anything through `host.disk`, or the `storage` of an object. */
+  usesStorage = false;
   /** How often the machine was booted, was killed, and ended because of a disk error. */
   boots = 0;
   kills = 0;

@@ -1,0 +1,57 @@
+/** The one line in which a test that has passed says what it has tried, and what it has left out. */
+import type { Result } from '../../../reports/index.ts';
+import { counted } from '../../../reports/numbers.ts';
+import { listed } from '../../../reports/words/faults.ts';
+import { faultNames as faultWords } from '../../../reports/words/pass.ts';
+import { distinctBy } from '../../check/collections.ts';
+import { formatDuration } from '../../engine/scenario/index.ts';
+import { methodsNeverSucceeding } from './gaps.ts';
+import { type AnyOptions, type FaultName, faultNames, faultsDefault } from './options.ts';
+import type { TestRun } from './search.ts';
+
+const roughly = (us: number): string => formatDuration(us < 1000 ? us : Number(us.toPrecision(2)));
+
+export function passText(
+  { sweep }: Result,
+  runs: readonly TestRun<unknown>[],
+  { faults }: AnyOptions,
+): string {
+  const usages = runs.flatMap(({ usage }) => usage ?? []);
+  const hasHit = (kind: FaultName) => sweep.outcomes.some((outcome) => outcome.faults[kind]);
+  const whyNot = (kind: FaultName) => {
+    if (!(faults ?? faultsDefault).includes(kind)) return 'not in faults';
+    const isWaiting =
+      faults === undefined && kind === 'kill' && !usages.some(({ usesStorage }) => usesStorage);
+    return isWaiting ? 'no machine uses storage or disk' : 'none took effect';
+  };
+  const tried = faultNames.filter(hasHit).map((kind) => faultWords[kind]);
+  const untried = [
+    ...Map.groupBy(
+      faultNames.filter((kind) => !hasHit(kind)),
+      whyNot,
+    ),
+  ].map(([why, kinds]) => `${listed(kinds.map((kind) => faultWords[kind]))} (${why})`);
+  const longestUs = usages.reduce((us, { longestFaultUs }) => Math.max(us, longestFaultUs), 0);
+  const heldUs = usages.reduce((us, { cutHoldUs = us }) => Math.min(us, cutHoldUs), Infinity);
+  const standIns = (usages[0]?.standIns ?? []).filter((group) =>
+    usages.every((usage) => usage.standIns.includes(group)),
+  );
+  const sentence = (opening: string, items: readonly string[]) =>
+    items.length > 0 ? `${opening} ${items.join(', ')}.` : [];
+  return [
+    `Passed ${counted(sweep.outcomes.length, 'run')}`.concat(
+      tried.length > 0 ? `, with ${listed(tried)} of up to ${roughly(longestUs)}.` : ' without faults.',
+    ),
+    sentence('Not tried:', untried),
+    sentence('Spared crashes and clock errors as stand-ins:', standIns),
+    sentence('Spared by the option without:', distinctBy(usages.flatMap(({ exempted }) => exempted))),
+    sentence(
+      'Never succeeded:',
+      methodsNeverSucceeding(runs).map(({ group, name }) => `${group}.${name}`),
+    ),
+    sentence('No client called', sweep.unsentOperations ?? []),
+    heldUs < Infinity ? `The system was so busy that sim.eventually only held for ${roughly(heldUs)}.` : [],
+  ]
+    .flat()
+    .join(' ');
+}
