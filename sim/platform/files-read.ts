@@ -143,9 +143,6 @@ export async function collectingReads<T>(run: () => Promise<T>): Promise<[T, Fil
   return [await run(), log];
 }
 
-/** What the current run has read so far. */
-export const readsOfRun = (): FilesRead | undefined => ofThread?.ofRun?.files;
-
 /** To be called when the current run builds on an earlier one, which has read these files. */
 export const inheritReads = (files: FilesRead | undefined): void => ofThread?.ofRun?.add(files);
 

@@ -9,7 +9,7 @@ import { hashText } from '../../sim/engine/kernel/choices.ts';
 import type { Pump } from '../../sim/engine/kernel/loop.ts';
 import { guardHooksOf } from '../../sim/engine/run/judging/guard-reports.ts';
 import type { Outcome } from '../../sim/engine/run/outcome.ts';
-import type { Survey } from '../../sim/engine/run/profile/profile.ts';
+import type { MethodSurvey } from '../../sim/engine/run/profile/profile.ts';
 import { runOnce } from '../../sim/engine/run/run.ts';
 import { plainSeed, type Seed } from '../../sim/engine/run/strategy.ts';
 import type { Catalogue } from '../../sim/engine/scenario/catalogue/catalogue.ts';
@@ -59,7 +59,7 @@ type Runner = Surveyor & Pick<SeedRun, 'survey'>;
 class AskedToStop extends Error {}
 
 /** Sends each request by itself, to learn what it does. */
-export async function takeSurvey(scenario: WebScenario, surveyor: Surveyor): Promise<Survey> {
+export async function takeSurvey(scenario: WebScenario, surveyor: Surveyor): Promise<MethodSurvey> {
   const run = new RaceRun(scenario, plainSeed(hasAgenda(scenario) ? '1' : recoverySeed), surveyor);
   try {
     return { type: 'whole', facts: await run.survey() };

@@ -4,7 +4,7 @@ import { propertiesOf } from '../../sim/check/plain.ts';
 import { causeOf } from '../../sim/engine/run/judging/causes.ts';
 import type { Outcome } from '../../sim/engine/run/outcome.ts';
 import { withoutMachineFaults } from '../../sim/engine/scenario/machines/spec.ts';
-import type { AskedSeeds, SeedBatch, StoppingRules, SeedChooser } from '../../sim/engine/search/method.ts';
+import type { AskedSeeds, SeedBatch, SeedChooser, StoppingRules } from '../../sim/engine/search/method.ts';
 import { serialEquivalenceCheck } from '../evidence.ts';
 import { previewSeed, raceCoveragesOf, resultsOf } from './results.ts';
 import type { WebScenario } from './scenario.ts';

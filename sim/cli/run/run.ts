@@ -177,7 +177,12 @@ async function runCommand(given: ParsedArgs, commandContext: CommandContext): Pr
   const spentMs = hasPrograms ? performance.now() - startMs : 0;
   let isFinished = false;
   try {
-    for await (const { loaded, result } of sweeps(scenarios, { ...orders, spentMs }, commandContext, context)) {
+    for await (const { loaded, result } of sweeps(
+      scenarios,
+      { ...orders, spentMs },
+      commandContext,
+      context,
+    )) {
       if (!commandContext.signal.aborted)
         await sayPrinted(loaded, result.sweep.outcomes, pool, commandContext.terminal);
       output.result(result, loaded);

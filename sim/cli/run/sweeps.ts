@@ -61,7 +61,9 @@ export async function* sweeps(
     ...(scenarios.length === 1 && takesEffort(loaded, orders) && { effort }),
   }));
   const deadline =
-    orders.totalMs === undefined ? undefined : new Deadline(Math.max(1, orders.totalMs - (orders.spentMs ?? 0)));
+    orders.totalMs === undefined
+      ? undefined
+      : new Deadline(Math.max(1, orders.totalMs - (orders.spentMs ?? 0)));
   const listener = {
     ...createListener(terminal, deadline),
     ...(!orders.isThorough && {

@@ -5,7 +5,7 @@ import type { Pump } from '../kernel/loop.ts';
 import type { Run } from '../run/build.ts';
 import type { RunControls, RunHooks } from '../run/options.ts';
 import type { Outcome } from '../run/outcome.ts';
-import type { Survey } from '../run/profile/profile.ts';
+import type { MethodSurvey } from '../run/profile/profile.ts';
 import type { Seed } from '../run/strategy.ts';
 import type { Catalogue } from '../scenario/catalogue/catalogue.ts';
 import type { ScenarioPlugin } from '../scenario/catalogue/plugin.ts';
@@ -47,9 +47,9 @@ export interface SearchMethod {
 }
 
 /** How a method fills in the part `survey` of a profile. */
-export interface Surveying {
+interface Surveying {
   /** The result must be plain data, and must depend on nothing but the scenario and its programs. */
-  take(means: Pick<SeedRun, 'catalogue' | 'pump' | 'options'>): Promise<Survey>;
+  take(means: Pick<SeedRun, 'catalogue' | 'pump' | 'options'>): Promise<MethodSurvey>;
   /** Whether the survey should be taken before this seed runs. */
   isNeededBy(seed: string, options: NeedOptions): boolean;
 }
@@ -64,7 +64,7 @@ export interface SeedRun {
   readonly pump: Pump;
   readonly options: RunControls & Omit<RunHooks, 'observer'>;
   /** The method's survey, from the profile. For a run that was given none, it is taken now. */
-  survey(): Promise<Survey>;
+  survey(): Promise<MethodSurvey>;
   /** Runs the seed as random runs would, in a single world. `watch` gets its parts before the first event. */
   runWorld(watch?: (run: Run) => void): Promise<Outcome>;
 }

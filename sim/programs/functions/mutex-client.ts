@@ -3,7 +3,6 @@
 import { lockContract } from '../../../protocols/contracts/lock.ts';
 import { type LockHold, type LockLog, shouldGoOn } from '../../check/index.ts';
 import { propertiesOf } from '../../check/plain.ts';
-import { formatThrown } from '../../engine/run/judging/assertions.ts';
 import type { Invocation, Reply, Session } from '../../engine/scenario/catalogue/session.ts';
 import type { HandlerContext } from '../../engine/scenario/catalogue/workload.ts';
 import { formatDuration } from '../../engine/scenario/notation/units.ts';
@@ -113,7 +112,11 @@ export class MutexClient {
     this.#locks.grantsNothing ??= result === undefined;
     if (this.#locks.grantsNothing === (result === undefined) && (result === undefined || result)) return;
     const what =
-      result === undefined || result ? 'sometimes a lock and sometimes undefined' : formatThrown(result);
+      result === undefined || result
+        ? 'sometimes a lock and sometimes undefined'
+        : result === ''
+          ? 'an empty string'
+          : result;
     throw new TypeError(
       `acquire returned ${what}, which may mean yes or no: return false if the lock is taken, and otherwise true or an object`,
     );

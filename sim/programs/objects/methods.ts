@@ -1,6 +1,5 @@
 /** Notes which methods and message handlers of a run have ever succeeded. */
 import { propertiesOf } from '../../check/plain.ts';
-import type { ObjectMachine } from './running-object.ts';
 
 export interface MethodRecord {
   /** The name of the machines that have it. */
@@ -22,11 +21,7 @@ export class MethodRecords {
     return [...this.#records.values()];
   }
 
-  note(
-    { machine: { group } }: ObjectMachine,
-    name: string,
-    result: { readonly value: unknown } | { readonly error: unknown },
-  ): void {
+  note(group: string, name: string, result: { readonly value: unknown } | { readonly error: unknown }): void {
     const key = `${group}.${name}`;
     const known = this.#records.get(key);
     if (known?.hasSucceeded) return;

@@ -204,7 +204,7 @@ export class ObjectTransport {
     if (!incarnation.effect(kind.reply, request)) return;
     const caller = this.#machines.get(world.names[to]!)!;
     const { target } = (request.body as Envelope).value as Contents;
-    running.owner.methods.note(running.owner, target ? methodName(target) : kind.name, answer);
+    running.owner.methods.note(running.owner.machine.group, target ? methodName(target) : kind.name, answer);
     const [sent, described] =
       'error' in answer
         ? [{ error: this.copyFor(caller, answer.error) }, answer]

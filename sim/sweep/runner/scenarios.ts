@@ -234,7 +234,10 @@ async function sweepScenario(
     ...orders,
     // Once an expected failure has been found, further seeds would only prove it again, unless they measure something.
     untilFailure:
-      scenario.expect.verdict === 'failed' && orders.bail !== false && !orders.coverage && !orders.checkDeterminism,
+      scenario.expect.verdict === 'failed' &&
+      orders.bail !== false &&
+      !orders.coverage &&
+      !orders.checkDeterminism,
     isTolerated,
     ...(orders.countsLines && !orders.coverage && countsLinesOf(loaded) && { coverage: 'lines' as const }),
     whole:

@@ -43,7 +43,7 @@ function wrapNodeAssertions(): () => void {
   };
 }
 
-export class Assertions {
+export class TestAssertions {
   readonly #test: CurrentTest;
   /** By the source of a function. */
   readonly #canReturn = new Map<string, boolean>();

@@ -211,7 +211,7 @@ export class TestCalls {
       const onEnd = () => (hasBegun || origin ? fail(`crashed during ${call.name}`) : owner.whenReady(start));
       const settle = (result: Result) => {
         if (!running.incarnation.alive || !open.delete(onEnd)) return;
-        if (call.name !== taskName) owner.methods.note(owner, call.name, result);
+        if (call.name !== taskName) owner.methods.note(owner.machine.group, call.name, result);
         finish(result);
       };
       const succeed = (value: unknown) =>

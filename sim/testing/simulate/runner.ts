@@ -21,7 +21,7 @@ import { type CurrentTest, vitestWorker } from '../current-test.ts';
 import { asScenarioError } from '../input.ts';
 import type { TestLocation } from '../location.ts';
 import { recordInputs } from '../test-inputs.ts';
-import { Assertions } from './assertions.ts';
+import { TestAssertions } from './assertions.ts';
 
 // Captured at load, because the guards of a run replace it.
 const setTimeout = originalOf(globalThis.setTimeout);
@@ -38,7 +38,7 @@ const isImporting = (): boolean => vitestWorker()?.resolvingModules.size > 0;
 export class Runner {
   readonly test: CurrentTest;
   readonly platform = new ObjectPlatform();
-  readonly assertions: Assertions;
+  readonly assertions: TestAssertions;
   isRunning = false;
   readonly #location: TestLocation;
   readonly #loaded: Loaded;
@@ -53,7 +53,7 @@ export class Runner {
       loaded,
       acceptedFindings,
     ];
-    this.assertions = new Assertions(test);
+    this.assertions = new TestAssertions(test);
   }
 
   /**

@@ -75,6 +75,8 @@ function readsAcross(atUs: number, read: Operation, history: readonly Operation[
     ({ f, key, value }) => f !== 'get' && key === read.key && [value].flat().at(-1) === read.output,
   );
   return (
-    read.output != null && writes.length > 0 && writes.every(({ type, returnUs }) => type === 'ok' && returnUs! < atUs)
+    read.output != null &&
+    writes.length > 0 &&
+    writes.every(({ type, returnUs }) => type === 'ok' && returnUs! < atUs)
   );
 }

@@ -67,7 +67,7 @@ export interface RequestProfile {
 }
 
 /** The last repetition of a request, from which further ones can go on. */
-export interface Repeatable {
+interface Repeatable {
   readonly situation: Situation;
   /** The situation from which the repetitions began. */
   readonly first: Situation;

@@ -189,7 +189,11 @@ describe('a sweep with an agenda of nine parts', () => {
     seeds: [],
   } as unknown as Scenario;
 
-  function seedsRun(wanted: Partial<WantedSeeds>, severities: Record<string, string> = {}, more = {}): string {
+  function seedsRun(
+    wanted: Partial<WantedSeeds>,
+    severities: Record<string, string> = {},
+    more = {},
+  ): string {
     const outcomes: Outcome[] = [];
     const raceCoverage = { parts: 9 };
     for (const { seeds, isLast } of batchesOf(

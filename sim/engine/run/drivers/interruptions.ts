@@ -5,13 +5,13 @@
 
 import { withinOutage } from '../../scenario/assumptions.ts';
 import { callFaults, type Interruption } from '../../scenario/interruption.ts';
+import type { Scenario } from '../../scenario/scenario.ts';
 import type { Faults } from '../../world/faults/faults.ts';
 import { minorityOf } from '../../world/faults/permissions.ts';
 import type { Access, PendingResult } from '../../world/programs/accesses.ts';
 import { changedBy, intersect, publishes } from '../../world/programs/read-write-sets.ts';
 import type { Fault } from '../../world/spec.ts';
 import type { World } from '../../world/world.ts';
-import type { Run } from '../build.ts';
 
 /**
  * The label of the kills that interruptions cause. The plan of a run omits these faults, because replaying its operations causes them
@@ -56,7 +56,7 @@ export class Interruptions {
   expectsAnother = false;
   readonly #world: World;
   readonly #faults: Faults;
-  readonly #scenario: Run['scenario'];
+  readonly #scenario: Scenario;
   readonly #readWriteSets = new Map<string, Access[]>();
   readonly #running = new Map<string, Running>();
   /** The functions that let the held results go. */
@@ -73,7 +73,11 @@ export class Interruptions {
    */
   #unseen: readonly string[] = [];
 
-  constructor({ world, faults, scenario }: Pick<Run, 'world' | 'faults' | 'scenario'>) {
+  constructor({
+    world,
+    faults,
+    scenario,
+  }: { readonly world: World; readonly faults: Faults; readonly scenario: Scenario }) {
     this.#scenario = scenario;
     this.#world = world;
     this.#faults = faults;

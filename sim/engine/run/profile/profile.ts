@@ -24,10 +24,10 @@ export interface Profile {
   /** When its first write succeeds with the seed that a saved failure pins. `readyUs` is undefined if it never does. */
   readonly readiness?: { readonly readyUs: number | undefined };
   /** What the scenario's search method has learnt about it, if that method takes a survey. */
-  readonly survey?: Survey;
+  readonly survey?: MethodSurvey;
 }
 
-export type Survey =
+export type MethodSurvey =
   /** Only the method knows what its facts mean. */
   | { readonly type: 'whole'; readonly facts: object }
   /** The system cannot be simulated, or the sweep was stopped. A seed that needs the survey has this outcome. */
