@@ -93,13 +93,15 @@ const nodeTest = (): Untyped =>
     ? (process.getBuiltinModule('node:test') as Untyped).getTestContext()
     : undefined;
 
-/** The full names and the titles of the tests in one of Vitest's suites. Concurrent tests only know their titles. */
+/** The full names of the tests in one of Vitest's suites. */
 const namesIn = ({ tasks }: Untyped, prefix = ''): string[] =>
   tasks.flatMap((task: Untyped) =>
-    task.tasks === undefined
-      ? [prefix + task.name, ...(task.concurrent ? [task.name] : [])]
-      : namesIn(task, `${prefix}${task.name} > `),
+    task.tasks === undefined ? prefix + task.name : namesIn(task, `${prefix}${task.name} > `),
   );
+
+/** Concurrent tests take their names from the source, so their entries need not have those of the runner. */
+const hasConcurrent = ({ concurrent, tasks = [] }: Untyped): boolean =>
+  concurrent || tasks.some(hasConcurrent);
 
 /** A name with the number of this caller among those who have used it, counting only their lines or also their tests. */
 function numbered(file: string, name: string, test: unknown, line: string | undefined) {
@@ -137,7 +139,12 @@ export function currentTest(location: TestLocation): CurrentTest {
     file,
     name: numbered(file, name, identity, frames[0]).byTest,
     formerName: numbered(file, told ?? nameInSource(frames[0]), identity, frames[0]).byLine,
-    siblings: current?.file ? () => namesIn(current.file) : ofNode ? 'at exit' : 'unknown',
+    siblings:
+      current?.file && !hasConcurrent(current.file)
+        ? () => namesIn(current.file)
+        : ofNode
+          ? 'at exit'
+          : 'unknown',
     assertionCount: () =>
       (expect?.getState?.().assertionCalls ?? 0) + (ownExpect?.getState().assertionCalls ?? 0),
     // Vitest refuses an annotation once the test has a result.

@@ -9,6 +9,8 @@ import type { SavedFailures } from './saved-failures.ts';
 /** With one of these flags, `node:test` does not call the other tests. */
 const filters = /^--test-(only|name-pattern|skip-pattern|rerun-failures)/;
 
+const isInCi = (): boolean => !['', '0', 'false'].includes(process.env.CI ?? '');
+
 /** The test files that will be looked at when this process ends. */
 const awaited = new Set<string>();
 
@@ -33,7 +35,7 @@ export function reportOrphans(test: CurrentTest, saved: SavedFailures<unknown>):
   };
   if (typeof siblings === 'function') {
     const problems = problemsWith(siblings());
-    if (problems.length > 0 && process.env.CI) throw new ScenarioError(problems);
+    if (problems.length > 0 && isInCi()) throw new ScenarioError(problems);
     warnOf(problems);
   } else if (
     siblings === 'at exit' &&
@@ -48,7 +50,9 @@ export function reportOrphans(test: CurrentTest, saved: SavedFailures<unknown>):
         ["'", '"', '`'].some((quote) => source.includes(quote + title + quote)),
       );
       warnOf(problems);
-      if (problems.length > 0 && process.env.CI) process.exitCode = 1;
+      // If it makes up its titles, a skipped one may be among them.
+      const isCertain = !/\b(skip|todo)\b/.test(source) || !source.includes('${');
+      if (problems.length > 0 && isCertain && isInCi()) process.exitCode = 1;
     });
   }
 }

@@ -114,7 +114,7 @@ export class SavedFailures<Plan> {
 
   /**
    * The names of the entries that belong to none of these tests.
-   * @param isMentioned whether a test with this title may exist, too
+   * @param isMentioned whether a test or a suite with this title may exist, too
    */
   orphans(names: readonly string[], isMentioned = (_title: string) => false): string[] {
     const stored = this.#readAll();
@@ -123,7 +123,7 @@ export class SavedFailures<Plan> {
       const name = key.replace(/ \(\d+\)$/, '');
       if (name === namelessTest || names.includes(key) || names.includes(name)) return false;
       const isMasked = (each: string) => ordinals.some((ordinal) => key.endsWith(hashMarkOf(each + ordinal)));
-      return !isMentioned(name.split(' > ').at(-1)!) && !names.some(isMasked);
+      return !name.split(' > ').every(isMentioned) && !names.some(isMasked);
     });
   }
 

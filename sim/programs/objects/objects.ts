@@ -136,6 +136,8 @@ export class Objects {
   #apiFor(running: RunningObject, transport: ObjectTransport, group: readonly string[]): MachineApi {
     const { host } = running;
     const peers = group.filter((id) => id !== host.id);
+    const { machine } = running.owner;
+    const storage = new DurableMap(running) as Map<string, unknown>;
     let hasLinks = false;
     return {
       id: host.id,
@@ -150,11 +152,18 @@ export class Objects {
         if (hasLinks)
           throw new TypeError(`${host.id} has called links twice, but one call serves all of its peers`);
         hasLinks = true;
-        running.owner.hasCalled = true;
+        running.owner.hasSent = true;
         new PeerLinks(running, transport, this.machines, onOpen).start(to);
       },
-      storage: new DurableMap(running) as Map<string, unknown>,
-      disk: host.disk,
+      // Code that asks for these is meant to survive a crash, however late it first writes.
+      get storage() {
+        machine.usesStorage = true;
+        return storage;
+      },
+      get disk() {
+        machine.usesStorage = true;
+        return host.disk;
+      },
       load: (path) => this.#context.load(path),
       connect: (kind) => this.#context.connect(kind, host),
     };

@@ -18,8 +18,8 @@ export class ObjectMachine {
   running: RunningObject | undefined;
   /** The latest object that it has built. It tells methods from properties, even while the machine is down. */
   sample: unknown;
-  /** Whether it has sent anything but answers and callbacks. */
-  hasCalled = false;
+  /** Whether it has kept links, or sent anything but answers and callbacks. */
+  hasSent = false;
   readonly methods: MethodRecords;
   #waiting: ((running: RunningObject) => void)[] = [];
 
@@ -62,6 +62,7 @@ export class RunningObject {
   readonly backlog: Packet[] = [];
   /** The peers to which it has an open link. */
   readonly linked = new Set<string>();
+  #hasLeft = false;
 
   constructor(owner: ObjectMachine, host: Host<never>, world: World) {
     this.owner = owner;
@@ -77,7 +78,7 @@ export class RunningObject {
 
   /**
    * To be called before the machine sends or stores anything. Returns false if it must not, because it has crashed.
-   * @throws Error if it crashes at this very moment, so that the code after the lost effect does not run
+   * @throws Error if it crashes at this very moment, so that the code after the lost effect does not run. A request never settles instead
    */
   mayAct(what: string, kind: unknown): boolean {
     const { world, incarnation, host } = this;
@@ -87,15 +88,20 @@ export class RunningObject {
       unsupported(`${host.id}'s ${what}`, sharingAdvice);
     }
     if (incarnation.effect(kind)) return true;
-    this.leaveIfKilled();
+    if (what !== 'request') this.leaveIfKilled();
     return false;
   }
 
-  /** Ends the turn of a machine that has been killed in it. Errors of a machine that is down are ignored. */
+  /**
+   * Ends the turn of a machine that has been killed in it. Errors of a machine that is down are ignored. It only throws once, or a loop that
+   * retries after every error would never end.
+   */
   leaveIfKilled(): void {
     const { world, incarnation, owner } = this;
-    if (!incarnation.alive && world.actor === incarnation && world.dispatcher.current === owner.machine.index)
-      throw new Error(`${owner.machine.id} has crashed`);
+    const isInTurn = world.actor === incarnation && world.dispatcher.current === owner.machine.index;
+    if (incarnation.alive || !isInTurn || this.#hasLeft) return;
+    this.#hasLeft = true;
+    throw new Error(`${owner.machine.id} has crashed`);
   }
 }
 

@@ -5,19 +5,6 @@ import { copy, shown } from './values.ts';
 export class DurableMap extends Map<unknown, unknown> {
   readonly #running: RunningObject;
 
-  // Code that only reads its storage is meant to survive a crash, too.
-  static {
-    for (const name of ['get', 'has', 'keys', 'values', 'entries', 'forEach', Symbol.iterator] as const)
-      Object.defineProperty(DurableMap.prototype, name, {
-        value(this: DurableMap, ...args: unknown[]) {
-          this.#running.owner.machine.usesStorage = true;
-          return Reflect.apply(Map.prototype[name], this, args);
-        },
-        writable: true,
-        configurable: true,
-      });
-  }
-
   constructor(running: RunningObject) {
     super();
     this.#running = running;
@@ -43,7 +30,6 @@ export class DurableMap extends Map<unknown, unknown> {
 
   #change(event: string, detail: object, change: (stored: Map<unknown, unknown>) => void): void {
     const running = this.#running;
-    running.owner.machine.usesStorage = true;
     if (!running.mayAct('storage', 'store')) return;
     change(running.owner.stored);
     running.host.log(event, running.world.observers.isTraced ? (shown(detail) as object) : undefined);

@@ -57,7 +57,7 @@ export class ObjectTransport {
   send(to: string, message: unknown): void {
     const { world, owner } = this.#running;
     const [kind, receiver] = [this.kindCalled(kindOf(message)), this.#machines.get(to)];
-    owner.hasCalled = true;
+    owner.hasSent = true;
     if (!this.#running.mayAct('send', kind)) return;
     if (receiver === undefined) {
       this.#noteUnknown(to, kind);
@@ -113,7 +113,7 @@ export class ObjectTransport {
 
   #ask(receiver: ObjectMachine, kind: MessageKind, contents: Contents, described: unknown): Promise<unknown> {
     const { world, incarnation, owner } = this.#running;
-    owner.hasCalled ||= contents.target?.origin === undefined;
+    owner.hasSent ||= contents.target?.origin === undefined;
     if (!this.#running.mayAct('request', kind)) return neverSettles();
     const [from, { id, index: to }] = [owner.machine.index, receiver.machine];
     return new Promise((resolve, reject) => {

@@ -1,10 +1,10 @@
 /** Decides whether a function of the test has shown that something holds, or has only not thrown. */
 import assert from 'node:assert';
 import { syncBuiltinESMExports } from 'node:module';
+import { inspect } from 'node:util';
 import { type AnyNode, parse } from 'acorn';
 import { recursive } from 'acorn-walk';
 import { getOrCreate } from '../../check/collections.ts';
-import { formatThrown } from '../../engine/run/judging/assertions.ts';
 import type { Untyped } from '../../sandbox/modules/node-internals.ts';
 import type { CurrentTest } from '../current-test.ts';
 
@@ -62,23 +62,45 @@ export class TestAssertions {
    * @param countBefore the `count` from before the function was called
    */
   flawOf(task: (...args: never[]) => unknown, result: unknown, countBefore: number): string | undefined {
-    if (result !== undefined && !result) return `returned ${formatThrown(result)}`;
-    if (typeof result === 'function') return 'returned a function instead of calling it';
-    if (!isMissing(result) || this.count > countBefore) return undefined;
+    if (!isMissing(result)) return flawOfResult(result);
+    if (this.count > countBefore) return undefined;
     const source = String(task);
     if (!getOrCreate(this.#canReturn, source, () => canReturnValue(source))) return undefined;
-    return `returned ${result === undefined ? result : formatThrown(result)}, so it has found nothing; if it asserts in a way that skerry cannot count, as with assert(x), use braces and no return`;
+    return `returned ${inspect(result)}, so it has found nothing; if it asserts through a helper, use braces and no return`;
   }
 }
 
+/** Why a result can never be a success. Undefined if it may be one. */
+export function flawOfResult(result: unknown): string | undefined {
+  if (typeof result === 'function') return 'returned a function instead of calling it';
+  const isNo = Array.isArray(result) ? result.includes(false) : result !== undefined && !result;
+  return isNo ? `returned ${inspect(result)}` : undefined;
+}
+
 /** Whether a result is that of a lookup which has found nothing, or of several lookups of which one has. */
-function isMissing(result: unknown): boolean {
+export function isMissing(result: unknown): boolean {
   if (Array.isArray(result)) return result.length === 0 || result.some((each) => (each ?? false) === false);
   return result === undefined || ((result instanceof Map || result instanceof Set) && result.size === 0);
 }
 
-const isValue = (node: AnyNode | null | undefined): boolean =>
-  node != null && !(node.type === 'UnaryExpression' && node.operator === 'void');
+/** The names in a chain of calls, such as `expect` and `toBe`. A bundler writes the call of an import as `(0, module.name)()`. */
+function namesCalledIn(node: AnyNode): string[] {
+  if (node.type === 'Identifier') return [node.name];
+  if (node.type === 'CallExpression') return namesCalledIn(node.callee);
+  if (node.type === 'SequenceExpression') return namesCalledIn(node.expressions.at(-1)!);
+  if (node.type !== 'MemberExpression') return [];
+  return [...namesCalledIn(node.object), ...(node.computed ? [] : namesCalledIn(node.property))];
+}
+
+/** A call of `expect` or `assert` has no value, whether or not it can be counted. */
+function isValue(node: AnyNode | null | undefined): boolean {
+  if (node == null || (node.type === 'UnaryExpression' && node.operator === 'void')) return false;
+  if (node.type === 'AwaitExpression') return isValue(node.argument);
+  return (
+    node.type !== 'CallExpression' ||
+    !namesCalledIn(node).some((name) => name === 'expect' || name === 'assert')
+  );
+}
 
 /** True if the source is no function expression, as for a bound function. */
 function canReturnValue(source: string): boolean {

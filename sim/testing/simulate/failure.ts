@@ -61,6 +61,7 @@ export function failureError(
     values: draws.texts,
     warnings: [
       ...crashAdvice(thrown),
+      ...(thrown instanceof Crashed ? [] : defaultFaultAdvice(run)),
       ...(run.relapseUs === undefined
         ? []
         : [
@@ -84,6 +85,13 @@ export function failureError(
     frames: location.frames ?? [],
     seed,
   });
+}
+
+function defaultFaultAdvice({ usage, outcome: { faults } }: TestRun<unknown>): string[] {
+  const kind = (['kill', 'clock'] as const).find((each) => faults[each]);
+  return usage?.hasDefaultFaults && kind
+    ? [`if a machine need not survive that fault, pass { without: ['${kind}'] } to its sim.machines`]
+    : [];
 }
 
 function crashAdvice(thrown: Error | undefined): string[] {

@@ -40,7 +40,9 @@ export function passText(
     items.length > 0 ? `${opening} ${items.join(', ')}.` : [];
   return [
     `Passed ${counted(sweep.outcomes.length, 'run')}`.concat(
-      tried.length > 0 ? `, with ${listed(tried)} of up to ${roughly(longestUs)}.` : ' without faults.',
+      tried.length > 0
+        ? ` with ${listed(tried)}. The longest fault lasted ${roughly(longestUs)}.`
+        : ' without faults.',
     ),
     sentence('Not tried:', untried),
     sentence('Spared crashes and clock errors as stand-ins:', standIns),

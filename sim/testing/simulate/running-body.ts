@@ -16,6 +16,7 @@ import type { RunningObject } from '../../programs/objects/running-object.ts';
 import { isOfAssertion } from '../../programs/objects/transport.ts';
 import { isDiscard } from '../calling-property.ts';
 import { type Arbitrary, type Draws, isArbitrary } from '../draws.ts';
+import { flawOfResult } from './assertions.ts';
 import { type RecordedCalls, TestCalls } from './calls.ts';
 import { Eventually } from './eventually.ts';
 import { checkedGroupOptions } from './options.ts';
@@ -24,12 +25,14 @@ import { connectTo, fetchFrom } from './scenario-clients.ts';
 import { ScriptedFaults } from './scripted-faults.ts';
 import type { BodyUsage } from './search.ts';
 import { Sparing } from './sparing.ts';
-import { Survivors } from './survivors.ts';
+import { hasMessageUnderWay, Survivors } from './survivors.ts';
 import type { GroupOptions, Sim, TestFault, Victims } from './types.ts';
 import { BodyWaits, microseconds, usualRunOn } from './waiting.ts';
 
 /** The machines of a scenario boot within the first ten milliseconds. */
 const bootedUs = 10_001;
+/** The messages that are under way when the body returns get this long to arrive. */
+const arrivalUs = 100_000;
 const linkUsMax = 5_000_000;
 /** A body that has been woken so often is taken to poll for ever. */
 const turnsMax = 50_000;
@@ -63,7 +66,7 @@ export class RunningBody {
   /** How many assertions the functions of `always` have made. */
   #invariantAssertions = 0;
   /** The calls of `until` and `eventually` that are under way. */
-  readonly #waits: string[] = [];
+  readonly #unfinished: string[] = [];
   readonly #sparing: Sparing;
   readonly #survivors: Survivors;
   /** Whether the body has returned, and only what it has left behind is running. */
@@ -103,7 +106,7 @@ export class RunningBody {
     this.#sparing = new Sparing(world, this.objects.machines, setting.hasDefaultFaults);
     world.spares = (machine, kind) => this.#sparing.spares(machine, kind);
     this.#survivors = new Survivors(run);
-    this.eventually = new Eventually(run, this.waiting, runner, !this.#isSetUp);
+    this.eventually = new Eventually(run, this.waiting, runner, !this.#onlySetsUp);
     this.#scripted = new ScriptedFaults(world, run.faults);
     runner.platform.useFor(world, hasPrograms);
     add(this.#incarnation, host);
@@ -116,7 +119,7 @@ export class RunningBody {
   }
 
   /** Whether the body only prepares the objects for a workload. */
-  get #isSetUp(): boolean {
+  get #onlySetsUp(): boolean {
     return this.#setting.recording === 'none';
   }
 
@@ -135,13 +138,15 @@ export class RunningBody {
         const result = await body();
         const soft = runner.test.takeSoftError();
         if (soft !== undefined) throw soft;
-        if (this.#waits.length > 0)
-          throw new TypeError(`the body has returned before ${this.#waits[0]} has: await it`);
-        if (result === false && !this.#isSetUp)
+        if (this.#unfinished.length > 0)
+          throw new TypeError(`the body has returned before ${this.#unfinished[0]} has: await it`);
+        if (result === false && !this.#onlySetsUp)
           throw new Error(
             'the body has returned false; if that is no failure, put it in braces, without return',
           );
-        if (!this.#isSetUp && this.waiting.hasOpenWork) await this.#held(() => this.#finishOpenWork());
+        if (!this.#onlySetsUp && this.waiting.hasOpenWork) await this.#held(() => this.#finishOpenWork());
+        if (!this.#onlySetsUp && hasMessageUnderWay(world))
+          await this.#held(() => this.waiting.sleep(arrivalUs));
         onReturn(result);
         this.isFinished = true;
       } catch (error) {
@@ -177,6 +182,7 @@ export class RunningBody {
       tookEffect() ? endedUs - line.atUs : [],
     );
     return {
+      hasDefaultFaults: this.#setting.hasDefaultFaults,
       usesStorage,
       standIns,
       exempted,
@@ -248,7 +254,7 @@ export class RunningBody {
   }
 
   #afterTurn(incarnation: Incarnation | undefined): void {
-    const soft = this.#waits.includes('sim.eventually')
+    const soft = this.#unfinished.includes('sim.eventually')
       ? undefined
       : this.#setting.runner.test.takeSoftError();
     if (soft !== undefined) this.fail(soft);
@@ -329,11 +335,11 @@ export class RunningBody {
   }
 
   async #awaited(method: string, wait: () => Promise<void>): Promise<void> {
-    this.#waits.push(method);
+    this.#unfinished.push(method);
     try {
       await wait();
     } finally {
-      this.#waits.splice(this.#waits.indexOf(method), 1);
+      this.#unfinished.splice(this.#unfinished.indexOf(method), 1);
     }
   }
 
@@ -367,7 +373,7 @@ export class RunningBody {
       const up = handles.filter((_, at) => owners[at]!.ready !== undefined);
       const result = this.waiting.evaluate(() => invariant(up), 'sim.always');
       this.#invariantAssertions += assertions.count - count;
-      const flaw = result && assertions.flawOf(invariant, result.value, count);
+      const flaw = flawOfResult(result);
       if (flaw !== undefined)
         throw Object.assign(violation, { message: `the function of sim.always ${flaw}` });
     };

@@ -8,10 +8,12 @@ import type { Survivor } from './survivors.ts';
 
 /** What a body has done in one run, as far as the verdict or the line of a pass depends on it. */
 export interface BodyUsage {
+  readonly hasDefaultFaults: boolean;
   /** Whether a machine has used its `storage` or its disk. */
   readonly usesStorage: boolean;
-  /** The groups that the default faults have spared, and those that the test has. */
+  /** The groups that the default faults have spared. */
   readonly standIns: readonly string[];
+  /** The groups that have the option `without`. */
   readonly exempted: readonly string[];
   readonly survivor: Survivor | undefined;
   readonly methods: readonly MethodRecord[];

@@ -46,6 +46,6 @@ export class Sparing {
   #isStandIn(group: string): boolean {
     return !this.#machines
       .values()
-      .some(({ machine, hasCalled }) => machine.group === group && (hasCalled || machine.usesStorage));
+      .some(({ machine, hasSent }) => machine.group === group && (hasSent || machine.usesStorage));
   }
 }

@@ -16,6 +16,9 @@ export type Survivor =
 const snapshotOf = (object: unknown): string =>
   inspect(object, { depth: 3, customInspect: false, breakLength: Infinity });
 
+export const hasMessageUnderWay = ({ loop }: DriverContext['world']): boolean =>
+  loop.queue.payloads.some((payload) => propertiesOf(payload).body instanceof Envelope);
+
 export class Survivors {
   readonly #run: DriverContext;
   /** What each machine has built last, as it was then. */
@@ -61,7 +64,7 @@ export class Survivors {
     const { world, faults } = this.#run;
     return (
       world.serverMachines.every(({ up, usesStorage }) => !up && !usesStorage) &&
-      !world.loop.queue.payloads.some((payload) => propertiesOf(payload).body instanceof Envelope) &&
+      !hasMessageUnderWay(world) &&
       faults.started.every(({ line, endedUs }) => line.fault.kind !== 'packet' || endedUs !== undefined)
     );
   }

@@ -146,10 +146,10 @@ export interface Sim {
   eventually(assertion: () => unknown, options?: EventuallyOptions): Promise<void>;
   /**
    * States an invariant, which is evaluated now and after every turn of every machine. It gets those of the handles whose machines are up,
-   * and can read their properties and getters. The test fails as soon as it does not succeed, by the rules of `eventually`.
+   * and can read their properties and getters. The test fails as soon as it throws, or returns a falsy value other than `undefined`.
    */
   always<Handle extends object>(handles: readonly Handle[], invariant: (up: Handle[]) => unknown): void;
-  /** Without handles, the invariant is skipped while it reads from a machine that is down. */
+  /** For an invariant that reads from no machine which may be down. */
   always(invariant: () => unknown): void;
 
   /** Crashes machines. `storage` says what happens to their files, and defaults to `lose-unsynced`. */

@@ -5,6 +5,7 @@ import type { Incarnation } from '../../engine/world/machines/incarnation.ts';
 import { alarm, inTurnOf, SimulatedTimer } from '../../engine/world/machines/timers.ts';
 import type { World } from '../../engine/world/world.ts';
 import { Crashed } from '../../programs/objects/crashed.ts';
+import { flawOfResult, isMissing } from './assertions.ts';
 import type { VirtualTime } from './types.ts';
 
 /** @throws RangeError if it is no duration */
@@ -198,28 +199,27 @@ export class BodyWaits {
     });
   }
 
-  /** A condition is false while it reads from a machine that is down. */
+  /** A condition is false while it reads from a machine that is down, and if it is a lookup that finds nothing. */
   #isTrue(condition: () => boolean): boolean {
-    const result = this.evaluate(condition, 'sim.until');
-    return result !== undefined && Boolean(result.value);
+    try {
+      const result = this.evaluate(condition, 'sim.until');
+      return !isMissing(result) && flawOfResult(result) === undefined;
+    } catch (error) {
+      if (error instanceof Crashed) return false;
+      throw error;
+    }
   }
 
-  /** Calls a function as the test, whichever machine has its turn. Undefined if it has read from a machine that is down. */
-  evaluate(
-    task: () => unknown,
-    method: NonNullable<BodyWaits['inCondition']>,
-  ): { readonly value: unknown } | undefined {
+  /** Calls a function as the test, whichever machine has its turn. */
+  evaluate(task: () => unknown, method: NonNullable<BodyWaits['inCondition']>): unknown {
     const { actor } = this.#world;
     [this.#world.actor, this.inCondition] = [this.#incarnation, method];
     try {
-      const value = task();
-      if (typeof propertiesOf(value).then !== 'function') return { value };
+      const result = task();
+      if (typeof propertiesOf(result).then !== 'function') return result;
       // The promise may reject, too, and that error would hide this one.
-      void Promise.resolve(value).catch(() => {});
+      void Promise.resolve(result).catch(() => {});
       throw new TypeError(`the function of ${method} cannot be asynchronous: use sim.eventually`);
-    } catch (error) {
-      if (error instanceof Crashed) return undefined;
-      throw error;
     } finally {
       [this.#world.actor, this.inCondition] = [actor, undefined];
     }

@@ -15,8 +15,8 @@ const single = async <T>(sim: Sim, build: () => T) => (await sim.machines('n', 1
 describe('the default faults', () => {
   /** An application retries a charge. The server remembers ids in its memory, and keeps the total there or in its storage. */
   const charging = (isStored: boolean, options?: GroupOptions) => async (sim: Sim) => {
-    const build = ({ storage }: { storage: Map<string, number> }) => {
-      const [seen, data] = [new Set<string>(), isStored ? storage : new Map<string, number>()];
+    const build = (m: { storage: Map<string, number> }) => {
+      const [seen, data] = [new Set<string>(), isStored ? m.storage : new Map<string, number>()];
       return {
         charge: (id: string) =>
           void (seen.has(id) || (seen.add(id) && data.set('n', (data.get('n') ?? 0) + 1))),
@@ -38,7 +38,7 @@ describe('the default faults', () => {
     await lab.simulate({ seeds: 30 }, charging(false));
     expect(lab.annotations).toEqual([
       expect.stringMatching(
-        /^Passed 30 runs, with .*pauses of up to .*crashes \(no machine uses storage or disk\).*stand-ins: server\./,
+        /^Passed 30 runs with .*The longest fault lasted .*crashes \(no machine uses storage or disk\).*stand-ins: server\./,
       ),
     ]);
   });
@@ -291,4 +291,54 @@ test('an object that outlives a crash with its changes keeps the test from passi
     assert.equal(await node.get('a'), 1);
   });
   expect(message).toContain('returned the same object after a crash');
+});
+
+test('a machine that is killed in its turn does not spin in a loop of retries', () =>
+  passes({ faults: ['kill'], seeds: 30 }, async (sim) => {
+    const [db] = await sim.machines('db', 1, () => ({ put() {} }), { without: ['kill'] });
+    const [app] = await sim.machines('app', 1, ({ storage }) => ({
+      async put() {
+        for (;;)
+          try {
+            storage.set('tries', 1);
+            return await db.put();
+          } catch {}
+      },
+    }));
+    for (let count = 0; count < 3; count += 1) await app.put().catch(unlessCrashed);
+  }));
+
+test('a message that is under way when the body returns still arrives', async () => {
+  const message = await messageOf(calm, async (sim) => {
+    const [node] = await sim.machines('n', 2, (m) => {
+      m.onMessage((news) => news.item.id);
+      return { tell: () => m.send('n2', {}) };
+    });
+    await node.tell();
+  });
+  expect(message).toContain('TypeError');
+});
+
+test('sim.until does not take an empty list for true', async () => {
+  const waiting = (sim: Sim) => sim.until(() => [1].filter((item) => item > 1) as never);
+  expect(await messageOf(calm, waiting)).toContain('timed out');
+});
+
+test('an invariant may have nothing to assert, but must not read from a machine that is down', async () => {
+  const stating = (state: (sim: Sim, nodes: { count: number }[]) => void) => async (sim: Sim) => {
+    const nodes = await sim.machines('n', 1, () => ({ count: 1 }));
+    sim.kill(nodes);
+    await sim.sleep(1);
+    state(sim, nodes);
+  };
+  await passes(
+    calm,
+    stating((sim, nodes) => sim.always(nodes, (up) => up.map(({ count }) => expect(count).toBe(1)))),
+  );
+  expect(
+    await messageOf(
+      calm,
+      stating((sim, nodes) => sim.always(() => nodes[0]!.count === 1)),
+    ),
+  ).toContain('n1 is down');
 });

@@ -49,7 +49,7 @@ export class StepFaultChooser {
   /** For each type of step that has occurred: the kinds that this seed aims at it, each as often as its weight says. */
   readonly #kinds = new Map<StepType, AimedFault[]>();
   /** The kinds from which all machines have been spared so far. */
-  #waiting: readonly FaultKind[];
+  #sparedKinds: readonly FaultKind[];
   readonly #lengthsUs: () => number[];
   /** How often each kind of step has occurred, whatever its machines are. */
   readonly #seen = new Map<unknown, number>();
@@ -63,7 +63,7 @@ export class StepFaultChooser {
       random.pick(kindCounts),
     ];
     const { permissions } = nemesis;
-    this.#waiting = allowed;
+    this.#sparedKinds = allowed;
     const mayHitGroup =
       isOpen(given, 'nemesis.targets') || (permissions.mayTargetAll && permissions.downMax === undefined);
     let left = aimedFaultsFor('tests').filter(
@@ -105,12 +105,12 @@ export class StepFaultChooser {
 
   /** Favourites that suit no step or no machine of this test, such as resets without links, make room for others. */
   #kindsFor(type: StepType): AimedFault[] {
-    const waiting = this.#waiting.filter((kind) => !this.#nemesis.permissions.leavesTargetFor(kind));
-    if (!this.#kinds.has(type) || waiting.length < this.#waiting.length) {
-      this.#waiting = waiting;
+    const spared = this.#sparedKinds.filter((kind) => !this.#nemesis.permissions.leavesTargetFor(kind));
+    if (!this.#kinds.has(type) || spared.length < this.#sparedKinds.length) {
+      this.#sparedKinds = spared;
       const types = [...this.#kinds.keys(), type];
       const used = this.#ranking
-        .filter(({ at, needs }) => !waiting.includes(needs[0]) && types.some((each) => at.includes(each)))
+        .filter(({ at, needs }) => !spared.includes(needs[0]) && types.some((each) => at.includes(each)))
         .slice(0, this.#kindCount);
       for (const each of types) this.#kinds.set(each, weighted(used.filter(({ at }) => at.includes(each))));
     }

@@ -82,7 +82,7 @@ export class Machine implements MachineContext {
   staysDown = false;
   /** Whether the machine reboots before its program starts again. */
   #needsReboot = false;
-  /** Whether its code has read or written anything through `host.disk`, or the `storage` of an object. */
+  /** Whether its code has used `host.disk`, or the closure of an object has asked for `storage` or `disk`. */
   usesStorage = false;
   /** How often the machine was booted, was killed, and ended because of a disk error. */
   boots = 0;
