@@ -1,9 +1,18 @@
 import type { Reporter } from 'vitest/node';
 
 const filesShown = 10;
+const longSeconds = 60;
 
 /** Prints the files that have taken longest, so that a test which has become slow is noticed. */
 export const slowestReporter: Reporter = {
+  // A run that is ended by its time limit has no summary, so these lines are all that tells how far it has come.
+  onTestModuleEnd(module) {
+    const seconds = module.diagnostic().duration / 1000;
+    if (seconds > longSeconds || !module.ok())
+      console.log(
+        `${seconds.toFixed(0).padStart(5)} s  ${module.relativeModuleId}${module.ok() ? '' : ' failed'}`,
+      );
+  },
   onTestRunEnd(modules) {
     if (modules.length <= filesShown) return;
     const files = modules.map((module) => {
