@@ -16,9 +16,9 @@ import type { RunningObject } from '../../programs/objects/running-object.ts';
 import { isOfAssertion } from '../../programs/objects/transport.ts';
 import { isDiscard } from '../calling-property.ts';
 import { type Arbitrary, type Draws, isArbitrary } from '../draws.ts';
-import { flawOfResult } from './assertions.ts';
 import { type RecordedCalls, TestCalls } from './calls.ts';
 import { Eventually } from './eventually.ts';
+import { BodyInvariants } from './invariants.ts';
 import { checkedGroupOptions } from './options.ts';
 import type { Runner } from './runner.ts';
 import { connectTo, fetchFrom } from './scenario-clients.ts';
@@ -63,10 +63,9 @@ export class RunningBody {
   readonly #calls: TestCalls;
   readonly #scripted: ScriptedFaults;
   #turns = 0;
-  /** How many assertions the functions of `always` have made. */
-  #invariantAssertions = 0;
   /** The calls of `until` and `eventually` that are under way. */
   readonly #unfinished: string[] = [];
+  readonly #invariants: BodyInvariants;
   readonly #sparing: Sparing;
   readonly #survivors: Survivors;
   /** Whether the body has returned, and only what it has left behind is running. */
@@ -103,6 +102,12 @@ export class RunningBody {
       setting.recording,
       setting.faults,
     );
+    this.#invariants = new BodyInvariants({
+      waiting: this.waiting,
+      assertions: runner.assertions,
+      ownerOf: (handle) => this.#targetOf(handle).owner,
+      fail: (error) => this.fail(error),
+    });
     this.#sparing = new Sparing(world, this.objects.machines, setting.hasDefaultFaults);
     world.spares = (machine, kind) => this.#sparing.spares(machine, kind);
     this.#survivors = new Survivors(run);
@@ -161,7 +166,7 @@ export class RunningBody {
    */
   async #finishOpenWork(): Promise<void> {
     const { assertions, test } = this.#setting.runner;
-    const ownCount = () => assertions.count - this.#invariantAssertions;
+    const ownCount = () => assertions.count - this.#invariants.assertionCount;
     const count = ownCount();
     this.#hasReturned = true;
     this.#run.faults.endAll();
@@ -227,7 +232,7 @@ export class RunningBody {
       sleep: (time) => this.waiting.sleep(microseconds(time)),
       until: (condition, { within = '10s', what = 'a condition' } = {}) =>
         this.#awaited('sim.until', () => this.#until(condition, microseconds(within), what)),
-      always: (...given: unknown[]) => this.#always(given),
+      always: (...given: unknown[]) => this.#invariants.add(given),
       eventually: (assertion, options) =>
         this.#awaited('sim.eventually', () => this.#held(() => this.eventually.assert(assertion, options))),
       kill: (...given: Victims[]) => {
@@ -353,38 +358,5 @@ export class RunningBody {
     if (wasDisturbed && (await faults.held(wait))) return;
     const again = wasDisturbed ? ', and as long again without random faults' : '';
     throw new Error(`timed out after ${formatDuration(withinUs)} waiting for ${what}${again}`);
-  }
-
-  #always(given: readonly unknown[]): void {
-    const [handles, invariant] = (given.length === 1 ? [[], given[0]] : given) as [
-      unknown[],
-      (up: unknown[]) => unknown,
-    ];
-    if (!Array.isArray(handles) || typeof invariant !== 'function')
-      throw new TypeError(
-        'sim.always takes handles and a function, as in sim.always(nodes, (up) => expect(…))',
-      );
-    const owners = handles.map((handle) => this.#targetOf(handle).owner);
-    const { assertions } = this.#setting.runner;
-    // Its stack must lead to the line of the test.
-    const violation = new Error();
-    const check = () => {
-      const { count } = assertions;
-      const up = handles.filter((_, at) => owners[at]!.ready !== undefined);
-      const result = this.waiting.evaluate(() => invariant(up), 'sim.always');
-      this.#invariantAssertions += assertions.count - count;
-      const flaw = flawOfResult(result);
-      if (flaw !== undefined)
-        throw Object.assign(violation, { message: `the function of sim.always ${flaw}` });
-    };
-    check();
-    this.waiting.afterEachTurn(() => {
-      try {
-        check();
-      } catch (error) {
-        this.fail(error);
-      }
-      return this.thrown !== undefined;
-    });
   }
 }
