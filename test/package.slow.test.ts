@@ -309,7 +309,7 @@ describe('in an empty project', () => {
     await project.write('raft.test.mjs', source);
     const { stdout } = await project.run('node --test raft.test.mjs');
     expect(stdout).toMatch(/fail 1\b/);
-    expect(stdout).toContain('saved in: __skerry__/raft.test.mjs.json');
+    expect(stdout).toMatch(/saved in: +__skerry__\/raft\.test\.mjs\.json\n.*SKERRY_SEED=1 node --test/);
     expect(await project.output('cat __skerry__/raft.test.mjs.json')).toContain('"it fails"');
   });
 
