@@ -8,7 +8,7 @@ const runMsMax = 60_000;
 export function cachingGuarantees({ invalidation, ttl, copies }: CachingOptions): Guarantees {
   const hasFeed = invalidation === 'feed';
   return {
-    workload: { type: 'cache' },
+    workload: { type: 'cache', deletes: 0 },
     checks: [
       'read-your-writes',
       'monotonic-reads',

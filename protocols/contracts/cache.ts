@@ -9,6 +9,7 @@ export interface CachingClient {
   get(key: string): Promise<Value>;
   /** Writes to the store. */
   set(key: string, value: Value): Promise<unknown>;
+  /** Removes the key from the store, and not only from a cache. */
   delete?(key: string): Promise<unknown>;
 }
 

@@ -3,6 +3,7 @@
 import { cacheClients } from '../../protocols/caching/main.ts';
 import type { Value } from '../../protocols/clients.ts';
 import { duration, flag, integer } from '../../protocols/options.ts';
+import { isImplemented } from '../../sim/engine/scenario/catalogue/implemented.ts';
 import { probeKey } from '../../sim/engine/scenario/catalogue/key-writes.ts';
 import { defineWorkload } from '../../sim/engine/scenario/catalogue/workload.ts';
 import { concurrency, deadline, inUse, nothing, readingKeys, weight } from '../general/workload.ts';
@@ -12,15 +13,12 @@ export const cache = defineWorkload({
   about: 'get, put, delete and invalidate on a few keys, some of them hot',
   needs: cacheClients,
   calls: ['get', 'set', 'delete', 'invalidateAll'],
-  uses: ({ puts, deletes, invalidations }) => [
-    'get',
-    ...inUse({ set: puts, delete: deletes, invalidateAll: invalidations }),
-  ],
+  uses: ({ puts, invalidations }) => ['get', ...inUse({ set: puts, invalidateAll: invalidations })],
   model: 'kv',
   options: {
     gets: weight(8, 'get'),
     puts: weight(2, 'put'),
-    deletes: weight(0, 'delete'),
+    deletes: weight(1, 'delete'),
     invalidations: integer(
       0,
       'Weight of invalidate among the operations, for all keys or those with a common prefix.',
@@ -50,6 +48,7 @@ export const cache = defineWorkload({
     'progress',
   ],
   readBack: readingKeys('get'),
+  view: ({ client }) => ({ hasDelete: isImplemented(client.delete) }),
   async probe(operations, key, context) {
     const { puts, invalidations, ttlMax } = context.options;
     const isDue = invalidations > 0 && !context.succeeded.has('invalidate');
@@ -68,7 +67,7 @@ export const cache = defineWorkload({
     invalidate: ({ f, value }) =>
       operate({ f, value }, () => client.invalidateAll(value as string).then(nothing)),
   }),
-  async generate(ask, { random, keys, options, think, anyKey, choose, fresh, elapsedMs }) {
+  async generate(ask, { random, keys, options, think, anyKey, choose, fresh, elapsedMs, view }) {
     // Zipf's law, in whole numbers.
     const popularity = keys.map((_, at) =>
       options.skewed ? Math.max(1, Math.floor(1_000_000 / (at + 1))) : 1,
@@ -77,7 +76,9 @@ export const cache = defineWorkload({
     while (elapsedMs() < options.stopAfter) {
       await think();
       const key = anyKey(popularity);
-      const f = choose({ get: gets, put: puts, delete: deletes, invalidate: invalidations });
+      // A deletion excuses reads that find nothing, so the hottest of several keys is spared.
+      const mayDelete = view.hasDelete && (key !== keys[0] || keys.length === 1);
+      const f = choose({ get: gets, put: puts, delete: mayDelete ? deletes : 0, invalidate: invalidations });
       if (f === 'invalidate') {
         const prefix = keys[random.below(keys.length, 'pattern')]![0];
         await ask({ f, value: random.chance([1, 2], 'part of the keys') ? `${prefix}*` : '*' });

@@ -5,8 +5,8 @@
  * A successful cas is a read followed by a write. A refused cas says nothing here. A write whose outcome was unknown
  * counts if its value was read: then it took effect.
  */
-import { addTo } from '../collections.ts';
-import { assertWellFormed, type History, HistoryError, type Operation } from '../history.ts';
+import { addTo, countWhile } from '../collections.ts';
+import { assertWellFormed, endOf, type History, HistoryError, type Operation } from '../history.ts';
 import { assertUnderstood, kv } from '../models/index.ts';
 import { canonical, same, show } from '../plain.ts';
 import { shownByOperations, type Violation } from '../verdict.ts';
@@ -43,17 +43,33 @@ export interface Registers {
   readonly ambiguous: readonly Operation[];
 }
 
+/** Whether a read is taken to return a write, unless that is true of a later one. Only writes called before it returned are offered. */
+export type SourceGuess = (write: Operation) => boolean;
+
 type Draft = { -readonly [Field in keyof RegisterAccess]: RegisterAccess[Field] };
 
 /**
  * Knows `read` and `get`, `write` and `put`, `delete` (which writes null) and `cas`.
+ * @param guess without it, a read whose value several writes had is left out
  * @throws HistoryError if the history is malformed, has other functions, or a session does two things at once
  */
-export function buildRegisters(history: History, sessionOf: SessionOf, initial: unknown): Registers {
+export function buildRegisters(
+  history: History,
+  sessionOf: SessionOf,
+  initial: unknown,
+  guess?: SourceGuess,
+): Registers {
   assertWellFormed(history);
   assertUnderstood(kv, history);
   const writers = new Writers(history);
-  const hasHappened = happenedIn(history, writers);
+  const sourcesOf = (read: Operation, value: unknown): readonly Operation[] => {
+    const all = writers.of(read.key, value);
+    if (guess === undefined || all.length + Number(same(value, initial)) < 2) return all;
+    let at = countWhile(all, ({ call }) => call < endOf(read)) - 1;
+    while (at >= 0 && !guess(all[at]!)) at -= 1;
+    return at < 0 ? [] : [all[at]!];
+  };
+  const hasHappened = happenedIn(history, sourcesOf);
   const keys = new Map<string | undefined, number>();
   const accesses: Draft[] = [];
   const sessions: Draft[][] = [];
@@ -83,9 +99,9 @@ export function buildRegisters(history: History, sessionOf: SessionOf, initial: 
     for (const operation of operations.filter(hasHappened)) {
       const [read, written] = [readIn(operation), writtenBy(operation)];
       if (read !== undefined) {
-        const sources = writers.of(operation.key, read.value);
-        const isInitial = same(read.value, initial);
+        const sources = sourcesOf(operation, read.value);
         const [source] = sources;
+        const isInitial = same(read.value, initial) && (guess === undefined || source === undefined);
         if (sources.length + Number(isInitial) > 1) ambiguous.push(operation);
         else if (isInitial) add(operation, false);
         else if (source !== undefined) reads.push({ access: add(operation, false), source });
@@ -128,13 +144,13 @@ export function writtenBy({ f, value, output }: Operation): Stored | undefined {
 export const readBy = (operation: Operation): Stored | undefined =>
   operation.type === 'ok' ? readIn(operation) : undefined;
 
-/** The writes of a history by key and value. */
+/** The writes of a history by key and value, in the order of their calls. */
 class Writers {
   readonly #byValue = new Map<string, Operation[]>();
   readonly #failed = new Map<string, Operation>();
 
   constructor(history: History) {
-    for (const operation of history) {
+    for (const operation of history.toSorted((left, right) => left.call - right.call)) {
       const written = writtenBy(operation);
       if (written === undefined) continue;
       const name = canonical([operation.key, written.value]);
@@ -156,12 +172,15 @@ class Writers {
 }
 
 /** Which operations certainly took effect: those that are ok, and those whose value can only have come from them. */
-function happenedIn(history: History, writers: Writers): (operation: Operation) => boolean {
+function happenedIn(
+  history: History,
+  sourcesOf: (read: Operation, value: unknown) => readonly Operation[],
+): (operation: Operation) => boolean {
   const happened = new Set(history.filter((operation) => operation.type === 'ok'));
   // The set grows while it is walked.
   for (const operation of happened) {
     const read = readIn(operation);
-    const sources = read === undefined ? [] : writers.of(operation.key, read.value);
+    const sources = read === undefined ? [] : sourcesOf(operation, read.value);
     if (sources.length === 1) for (const source of sources) happened.add(source);
   }
   return (operation) => happened.has(operation);

@@ -22,6 +22,7 @@ import {
   type RegisterAccess,
   type Registers,
   type SessionOf,
+  type SourceGuess,
   thinAirViolations,
   whyInconclusive,
 } from './registers.ts';
@@ -43,18 +44,20 @@ export interface SessionOptions {
 
 /** A session's reads see its own earlier writes, or newer ones (§3). Takes nearly linear time. */
 export function readYourWrites(history: History, options: SessionOptions = {}): Verdict {
-  const registers = buildRegisters(history, options.session ?? 'session', options.initial ?? null);
-  const order = orderOf(registers, options.writeOrder ?? 'session');
-  for (const session of registers.sessions) ownWritesFirst(session, registers, order);
-  return judge('read-your-writes', registers, order);
+  return withGuessedSources(history, options, (registers) => {
+    const order = orderOf(registers, options.writeOrder ?? 'session');
+    for (const session of registers.sessions) ownWritesFirst(session, registers, order);
+    return judge('read-your-writes', registers, order);
+  });
 }
 
 /** A session's reads see whatever its earlier reads saw, or newer writes (§3). Takes nearly linear time. */
 export function monotonicReads(history: History, options: SessionOptions = {}): Verdict {
-  const registers = buildRegisters(history, options.session ?? 'session', options.initial ?? null);
-  const order = orderOf(registers, options.writeOrder ?? 'session');
-  readsNeverGoBack(registers, order);
-  return judge('monotonic-reads', registers, order);
+  return withGuessedSources(history, options, (registers) => {
+    const order = orderOf(registers, options.writeOrder ?? 'session');
+    readsNeverGoBack(registers, order);
+    return judge('monotonic-reads', registers, order);
+  });
 }
 
 /**
@@ -109,6 +112,25 @@ export function writesFollowReads(
     reads.eachLast(read.key, clock, put, isNeeded);
   });
   return judge('writes-follow-reads', registers, order, isPremise);
+}
+
+const sourceGuesses: readonly SourceGuess[] = [() => true, ({ type }) => type === 'ok'];
+
+/**
+ * Judges without the reads whose value several writes had, as after a deletion. If that finds nothing, it guesses their sources. A guess
+ * that explains all reads proves that the history is fine, and one that does not proves nothing.
+ */
+function withGuessedSources(
+  history: History,
+  { session = 'session', initial = null }: SessionOptions,
+  judgeRegisters: (registers: Registers) => Verdict,
+): Verdict {
+  const certain = buildRegisters(history, session, initial);
+  const verdict = judgeRegisters(certain);
+  if (verdict.verdict !== 'inconclusive' || certain.ambiguous.length === 0) return verdict;
+  const explainsAll = (guess: SourceGuess) =>
+    judgeRegisters(buildRegisters(history, session, initial, guess)).verdict === 'passed';
+  return sourceGuesses.some(explainsAll) ? passed : verdict;
 }
 
 /** Reasons that only hold if reads are monotonic. */

@@ -121,9 +121,10 @@ function createContractWorkload(workload: Workload, startClient?: StartClient): 
   const callerOn = (context: WorkloadContext, host: Host<never>) =>
     new FunctionCaller(context, host, startClient);
   const usedIn = ({ options }: WorkloadContext) => uses?.(options as never) ?? functions;
-  const contextOf = (context: HandlerContext, caller: FunctionCaller) =>
+  /** @param optional the functions that the client has besides those that it must have */
+  const contextOf = (context: HandlerContext, caller: FunctionCaller, optional: readonly string[]) =>
     withClient(context, caller, (call) => {
-      const properties = usedIn(context.run).map((name) => {
+      const properties = [...usedIn(context.run), ...optional].map((name) => {
         // The arguments are part of the history, so the program gets copies that it may change.
         const method = async (...args: Value[]) => resultOf(name, await call(name, ...args.map(deepCopyOf)));
         return [name, { get: () => (functions.includes(name) ? method : caller.constant(name)) }];
@@ -146,9 +147,13 @@ function createContractWorkload(workload: Workload, startClient?: StartClient): 
     async handlers(context) {
       const caller = callerOn(context.run, context.host);
       await caller.awaitExports(usedIn(context.run));
-      return workload.handlers(contextOf(context, caller));
+      return workload.handlers(contextOf(context, caller, functions));
     },
-    view: (context) => workload.view?.(contextOf(context, callerOn(context.run, context.host))),
+    view(context) {
+      const caller = callerOn(context.run, context.host);
+      const exported = functions.filter((name) => caller.exporters(name).length > 0);
+      return workload.view?.(contextOf(context, caller, exported));
+    },
   });
 }
 

@@ -51,7 +51,7 @@ export function passText(
       'Never succeeded:',
       methodsNeverSucceeding(runs).map(({ group, name }) => `${group}.${name}`),
     ),
-    sentence('No client called', sweep.unsentOperations ?? []),
+    sweep.unsentOperations ? `No client called ${listed(sweep.unsentOperations, 'or')}.` : [],
     heldUs < Infinity ? `The system was so busy that sim.eventually only held for ${roughly(heldUs)}.` : [],
   ]
     .flat()

@@ -102,10 +102,12 @@ describe('read your writes (Terry et al. 1994, §3.1)', () => {
     expect(cycleIn(readYourWrites, 'c1: [cas x 7 2 -> false] [get x -> null]')).toBe('passed');
     expect(cycleIn(readYourWrites, 'c1: [cas x 7 2 ?]\nc2:             [get x -> null]')).toBe('passed');
   });
-  test('reads of a value with several writes are left out', () => {
+  test('reads of a value with several writes pass if the latest of those explains them, and fail nothing', () => {
     const repeated = 'c1: [put x 1] [get x -> 1]\nc2: [put x 1]';
-    expect(cycleIn(readYourWrites, repeated)).toBe('inconclusive');
-    expect(cycleIn(readYourWrites, 'c1: [put x 1] [delete x] [get x -> null]')).toBe('inconclusive');
+    expect(cycleIn(readYourWrites, repeated)).toBe('passed');
+    expect(cycleIn(readYourWrites, 'c1: [put x 1] [delete x] [get x -> null]')).toBe('passed');
+    expect(cycleIn(readYourWrites, 'c1: [delete x] [put x 1] [get x -> null]')).toBe('inconclusive');
+    expect(cycleIn(readYourWrites, 'c1: [put x 1] [get x -> null] [delete x]')).toBe('inconclusive');
     expect(cycleIn(readYourWrites, repeated.replace('\n', ' [put y 1] [get y -> null]\n'))).toBe(2);
   });
   test('a session cannot do two things at once', () => {

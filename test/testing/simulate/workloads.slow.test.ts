@@ -3,7 +3,7 @@ import { describe, expect, test } from 'vitest';
 import { logContract, report } from '../../../protocols/contracts/index.ts';
 import { Refused } from '../../../protocols/host.ts';
 import type { Sim } from '../../../sim/testing/simulate/types.ts';
-import { failure, Lab, passes } from './lab.ts';
+import { calm, failure, Lab, passes } from './lab.ts';
 
 const few = { seeds: 20 };
 
@@ -167,4 +167,36 @@ test('data that outlive a crash of all machines without being stored keep a test
     }));
   });
   expect(message).toContain('was read back after all machines had been down');
+});
+
+describe('the workload cache', () => {
+  const options = { workload: 'cache', ...calm } as const;
+  const cacheWith = (more: (entries: Map<string, number>) => object) => (sim: Sim) =>
+    sim.machines('app', 1, () => {
+      const entries = new Map<string, number>();
+      return { get: (key: string) => entries.get(key), set: entries.set.bind(entries), ...more(entries) };
+    });
+
+  test('calls delete, and judges the reads after it', async () => {
+    const lab = new Lab();
+    await lab.simulate(
+      options,
+      cacheWith((entries) => ({ delete: entries.delete.bind(entries) })),
+    );
+    expect(lab.warnings).toEqual([]);
+    const { message } = await failure(
+      options,
+      cacheWith(() => ({ delete() {} })),
+    );
+    expect(message).toContain('its own deletion is newer');
+  });
+
+  test('says so if there is no delete', async () => {
+    const lab = new Lab();
+    await lab.simulate(
+      options,
+      cacheWith(() => ({})),
+    );
+    expect(lab.annotations).toEqual([expect.stringContaining('No client called delete.')]);
+  });
 });
