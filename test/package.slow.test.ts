@@ -366,6 +366,15 @@ if (isRelease)
       });
     `;
       await project.write('guards.jest.mjs', source);
+      await project.write('__skerry__/renamed.jest.mjs.json', JSON.stringify({ before: [] }));
+      await project.write(
+        'renamed.jest.mjs',
+        `import { simulate } from 'skerry/sim'; test('after', () => simulate({ faults: [] }, () => {}));`,
+      );
+      const renamed = await project.run(
+        `CI=true NODE_OPTIONS=--experimental-vm-modules npx jest --testMatch '**/renamed.jest.mjs'`,
+      );
+      expect(renamed.stderr).toContain('has no test "before"');
       const { stdout } = await project.run('npx skerry run ledger.yaml --seed 1 --no-shrink --reporter json');
       const [{ fingerprint }] = JSON.parse(stdout).results;
       await project.output(

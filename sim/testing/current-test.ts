@@ -1,22 +1,16 @@
 /** What a test runner tells about the test that is running. Only Vitest tells everything, and only while tests do not run concurrently. */
 
-import { existsSync } from 'node:fs';
-import { getOrCreate } from '../check/collections.ts';
-import { readTextSync } from '../platform/text.ts';
+import { masked } from '../programs/secrets/secrets.ts';
 import { originalOf } from '../sandbox/guards/guards.ts';
-import { framesOf, whereIn } from '../sandbox/guards/nondeterminism.ts';
 import { near } from '../sandbox/modules/module-error.ts';
 import type { Untyped } from '../sandbox/modules/node-internals.ts';
 import { isCalledByProperty } from './calling-property.ts';
 import type { TestLocation } from './location.ts';
+import { namesOf, type TestNames, type ToldName, titlesIn } from './test-names.ts';
 
-export interface CurrentTest {
+export interface CurrentTest extends TestNames {
   /** Relative to the working directory if it is inside. */
   readonly file: string;
-  /** With those of its suites, if the runner tells them. A further test of that name, or a call from a further line, gets a number. */
-  readonly name: string;
-  /** The name under which release 0.1.0 saved its failures. Several tests may have had the same. */
-  readonly formerName: string;
   /** The names of all tests in its file, if the runner has collected them. With `at exit`, they only become known as the tests run. */
   readonly siblings: (() => string[]) | 'at exit' | 'unknown';
   /** Is aborted when the test has timed out, or the user has cancelled it. */
@@ -29,23 +23,13 @@ export interface CurrentTest {
   assertionCount(): number;
   /** Attaches a text to the test, if the runner has a place for that. */
   annotate(text: string): unknown;
+  /** The same once the test has passed, for a text that is not known yet. */
+  annotateAtEnd(text: () => string): void;
 }
 
 const runners = globalThis as Untyped;
 // Captured at load, because the guards of a run replace it.
 const nowMs = originalOf(Date.now);
-
-/** For each file and each name of a test: who has called under that name, in order. */
-const callersByFile = new Map<
-  string,
-  Map<string, { readonly test: unknown; readonly line: string | undefined }[]>
->();
-
-/** The names of the tests of a file that have called so far, without their numbers. */
-export const namesCalledIn = (file: string): string[] => [...(callersByFile.get(file)?.keys() ?? [])];
-
-/** The name that a test has if none can be found. */
-export const namelessTest = 'a test';
 
 /** This share of a timeout is kept for the report. */
 const reservedShare = 0.2;
@@ -93,63 +77,100 @@ const nodeTest = (): Untyped =>
     ? (process.getBuiltinModule('node:test') as Untyped).getTestContext()
     : undefined;
 
-/** The full names of the tests in one of Vitest's suites. */
-const namesIn = ({ tasks }: Untyped, prefix = ''): string[] =>
-  tasks.flatMap((task: Untyped) =>
-    task.tasks === undefined ? prefix + task.name : namesIn(task, `${prefix}${task.name} > `),
+/** The state of jest's runner, which keeps it under a symbol of its own. */
+const jestState = (): Untyped =>
+  runners[
+    Object.getOwnPropertySymbols(runners).find(({ description }) => description === 'JEST_STATE_SYMBOL')!
+  ];
+
+/** The full names of the tests in a suite of Vitest or jest. */
+const namesIn = (suite: Untyped, joint: string, prefix = ''): string[] =>
+  (suite.tasks ?? suite.children).flatMap((child: Untyped) =>
+    (child.tasks ?? child.children)
+      ? namesIn(child, joint, prefix + child.name + joint)
+      : prefix + child.name,
   );
 
-/** Concurrent tests take their names from the source, so their entries need not have those of the runner. */
+/** Vitest's concurrent tests take their names from the source. */
 const hasConcurrent = ({ concurrent, tasks = [] }: Untyped): boolean =>
   concurrent || tasks.some(hasConcurrent);
 
-/** A name with the number of this caller among those who have used it, counting only their lines or also their tests. */
-function numbered(file: string, name: string, test: unknown, line: string | undefined) {
-  const callers = getOrCreate(
-    getOrCreate(callersByFile, file, () => new Map()),
-    name,
-    () => [],
-  ) as { test: unknown; line: unknown }[];
-  const isThis = (caller: (typeof callers)[number]) => caller.test === test && caller.line === line;
-  if (!callers.some(isThis)) callers.push({ test, line });
-  const withIndex = (index: number) => (index === 0 ? name : `${name} (${index + 1})`);
+/** What the runners differ in. */
+interface RunnerView extends Pick<CurrentTest, 'siblings' | 'annotate' | 'annotateAtEnd'> {
+  readonly told: ToldName | undefined;
+}
+
+const withoutAnnotations = { annotate() {}, annotateAtEnd() {} };
+
+function viewOfVitest(name: string | undefined): RunnerView {
+  const [task, { current }] = [currentTask(), vitestWorker()];
+  const namesOfFile = () => [
+    ...namesIn(current.file, ' > '),
+    ...(hasConcurrent(current.file) ? titlesIn(current.file.filepath) : []),
+  ];
+  const siblings = current?.file ? namesOfFile : 'unknown';
+  if (task === undefined) return { ...withoutAnnotations, told: undefined, siblings };
   return {
-    byTest: withIndex(callers.findIndex(isThis)),
-    byLine: withIndex([...new Set(callers.map((caller) => caller.line))].indexOf(line)),
+    told: name === undefined ? undefined : { name, identity: task.id },
+    siblings,
+    // Vitest refuses annotations and hooks once the test has a result.
+    annotate: (text) => task.result?.state === 'run' && task.context.annotate(text),
+    annotateAtEnd(text) {
+      if (task.result?.state !== 'run') return;
+      task.context.onTestFinished(() => {
+        if (task.result.state !== 'pass') return;
+        task.result.state = 'run';
+        const sent = task.context.annotate(text());
+        task.result.state = 'pass';
+        return sent;
+      });
+    },
   };
 }
 
+function viewOfJest({ rootDescribeBlock, currentlyRunningTest }: Untyped, state: Untyped): RunnerView {
+  const name: string | undefined = state.currentConcurrentTestName?.() ?? state.currentTestName;
+  const identity = currentlyRunningTest?.concurrent ? name : (currentlyRunningTest ?? name);
+  return {
+    ...withoutAnnotations,
+    told: name === undefined ? undefined : { name, identity },
+    siblings: () => namesIn(rootDescribeBlock, ' '),
+  };
+}
+
+const viewOfNode = (context: Untyped): RunnerView => ({
+  told: { name: context.fullName, identity: context },
+  siblings: 'at exit',
+  annotate: (text) => context.diagnostic(text),
+  annotateAtEnd: (text) => context.after(() => context.error ?? context.diagnostic(text())),
+});
+
+/** @param state that of the runner's `expect` */
+function viewOfRunner(state: Untyped): RunnerView {
+  if (vitestWorker() !== undefined) return viewOfVitest(state.currentTestName);
+  if (jestState() !== undefined) return viewOfJest(jestState(), state);
+  if (nodeTest() !== undefined) return viewOfNode(nodeTest());
+  return { ...withoutAnnotations, told: undefined, siblings: 'unknown' };
+}
+
 export function currentTest(location: TestLocation): CurrentTest {
-  const { current } = vitestWorker() ?? {};
   const expect = runners[Symbol.for('expect-global')] ?? runners.expect;
   const state = expect?.getState?.() ?? {};
-  const [task, ofNode] = [currentTask(), state.testPath === undefined ? nodeTest() : undefined];
+  const [task, { told, ...view }] = [currentTask(), viewOfRunner(state)];
   const known = task?.result?.errors?.length ?? 0;
   const lateMs = task?.timeout > 0 ? task.result?.startTime + (1 - reservedShare) * task.timeout : Infinity;
   const file = state.testPath === undefined ? (location.file ?? 'test') : near(state.testPath);
-  const { frames = [] } = location;
-  const told: string | undefined = current?.concurrent ? undefined : state.currentTestName;
-  // The outermost line in the file is that of the test, even if it calls through a helper.
-  const outermost = frames.findLast((frame) => whereIn(framesOf(frame))?.file === file) ?? frames[0];
-  const name = told ?? ofNode?.fullName ?? nameInSource(outermost);
-  const identity = task?.id ?? ofNode ?? (told === undefined ? outermost : undefined);
+  const formerlyTold = vitestWorker()?.current?.concurrent ? undefined : state.currentTestName;
   // Vitest makes the `expect` of a test's context when it is first read.
   const ownExpect = task?.context?._local ? task.context.expect : undefined;
   return {
     file,
-    name: numbered(file, name, identity, frames[0]).byTest,
-    formerName: numbered(file, told ?? nameInSource(frames[0]), identity, frames[0]).byLine,
-    siblings:
-      current?.file && !hasConcurrent(current.file)
-        ? () => namesIn(current.file)
-        : ofNode
-          ? 'at exit'
-          : 'unknown',
+    ...namesOf(file, location.frames ?? [], told, formerlyTold),
+    siblings: view.siblings,
+    annotate: (text) => view.annotate(masked(text)),
+    annotateAtEnd: (text) => view.annotateAtEnd(() => masked(text())),
     assertionCount: () =>
       (expect?.getState?.().assertionCalls ?? 0) + (ownExpect?.getState().assertionCalls ?? 0),
-    // Vitest refuses an annotation once the test has a result.
-    annotate: (text) =>
-      task?.result?.state === 'run' ? task.context.annotate(text) : ofNode?.diagnostic(text),
     signal: task?.context?.signal,
     isLate: () => nowMs() > lateMs,
     takeSoftError() {
@@ -161,12 +182,4 @@ export function currentTest(location: TestLocation): CurrentTest {
       return soft && Object.assign(new Error(), soft);
     },
   };
-}
-
-/** The title of the last `test(…)` or `it(…)` that begins before the call. Unlike a line, it survives edits of the file. */
-function nameInSource(frame = ''): string {
-  const where = whereIn(framesOf(frame));
-  if (where === undefined || !existsSync(where.file)) return namelessTest;
-  const before = readTextSync(where.file).split('\n').slice(0, where.line).join('\n');
-  return [...before.matchAll(/\b(?:test|it)(?:\.\w+)*\(\s*(['"`])(.*?)\1/g)].at(-1)?.[2] ?? namelessTest;
 }

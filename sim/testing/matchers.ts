@@ -84,12 +84,23 @@ export function matchHolds(
     if (verdict !== undefined) return match(verdict, name(check));
     throw new TypeError(`"${check}" is not checked; add it to the checks of simulate`);
   }
-  if (isOutcome(received))
-    return match(
-      verdictOf(received, check && spelledAsKnown(check, Object.keys(received.checks))),
-      name(check),
-    );
+  if (isOutcome(received)) {
+    const checks = Object.keys(received.checks);
+    // A run that has ended early does not list the checks that it never reached.
+    const known =
+      received.verdict === 'passed' ? knownCheck(check, checks) : check && spelledAsKnown(check, checks);
+    return match(verdictOf(received, known), name(check));
+  }
   throw new TypeError('toHold expects a sim, an outcome or a scenario');
+}
+
+/** @throws TypeError if it is none of the checks */
+function knownCheck(written: string | undefined, checks: readonly string[]): string | undefined {
+  const check = written && spelledAsKnown(written, checks);
+  if (check === undefined || checks.includes(check)) return check;
+  throw new TypeError(
+    `${withSuggestion(check, checks)} was not checked; the checks were ${checks.join(', ') || 'none'}`,
+  );
 }
 
 function matchSweep(
@@ -97,12 +108,7 @@ function matchSweep(
   written: string | undefined,
 ): MatcherResult {
   const checks = Object.keys(totals).filter((each) => !unusedChecks?.some((unused) => unused.check === each));
-  const check = written && spelledAsKnown(written, checks);
-  if (check !== undefined && !checks.includes(check)) {
-    throw new TypeError(
-      `${withSuggestion(check, checks)} was not checked; the checks were ${checks.join(', ') || 'none'}`,
-    );
-  }
+  const check = knownCheck(written, checks);
   const verdicts = outcomes.map((outcome) => ({ seed: outcome.seed, verdict: verdictOf(outcome, check) }));
   const failed = verdicts.find((entry) => entry.verdict.verdict === 'failed');
   if (failed !== undefined) {

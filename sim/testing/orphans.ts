@@ -1,10 +1,11 @@
 /** Notices saved failures whose test has been renamed or deleted. They would never run again. */
 import { existsSync } from 'node:fs';
 import { readTextSync } from '../platform/text.ts';
-import { type CurrentTest, namesCalledIn } from './current-test.ts';
+import type { CurrentTest } from './current-test.ts';
 import { warnOnce } from './exits.ts';
 import { ScenarioError } from './input.ts';
 import type { SavedFailures } from './saved-failures.ts';
+import { namesCalledIn } from './test-names.ts';
 
 /** With one of these flags, `node:test` does not call the other tests. */
 const filters = /^--test-(only|name-pattern|skip-pattern|rerun-failures)/;
@@ -15,7 +16,7 @@ const isInCi = (): boolean => !['', '0', 'false'].includes(process.env.CI ?? '')
 const awaited = new Set<string>();
 
 /**
- * Warns of the entries of a file that belong to none of its tests. Vitest knows those beforehand, and `node:test` only when all have run.
+ * Warns of the entries of a file that belong to none of its tests. Vitest and jest know those beforehand, and `node:test` only when all have run.
  * @throws ScenarioError instead, in CI
  */
 export function reportOrphans(test: CurrentTest, saved: SavedFailures<unknown>): void {

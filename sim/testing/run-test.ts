@@ -36,7 +36,7 @@ import { warnOnce } from './exits.ts';
 import { asScenarioError, type Input } from './input.ts';
 import type { TestLocation } from './location.ts';
 import { type SeedOptions, seedInFocus, seedsFor, seedsText } from './seeds.ts';
-import { differenceLines, warningsOfPass } from './warnings.ts';
+import { differenceLines, scenarioPassText, warningsOfPass } from './warnings.ts';
 
 /** The reasons whose advice also suits a test, whose scenario may have no file. */
 const alwaysAdvised = ['untested-routes', 'hidden-by-finding', 'ended-at-finding', 'stale-acceptance'];
@@ -101,6 +101,8 @@ export interface TestKind {
   /** The values of its arbitraries, and further lines for the report of a failure. */
   readonly values?: readonly string[];
   readonly notes?: readonly string[];
+  /** Is given the line that says what a pass has tried. */
+  onPass?(text: string): void;
   /** Is called before a failure is shrunk. */
   onFailure?(seed: string): void;
   /** Is called with the failure that is reported, and returns a line for that report. */
@@ -238,6 +240,7 @@ export class TestReport {
       nondeterministic,
     };
     for (const text of common.ok ? warningsOfPass(name, loaded, result) : []) warnOnce(text);
+    if (statusOf(result) === 'passed') kind.onPass?.(scenarioPassText(result));
     if (common.ok) return { ...common, text: '', commands: [] };
 
     const range =

@@ -9,9 +9,10 @@ import { sha256 } from '../platform/program-hash.ts';
 import { readTextSync } from '../platform/text.ts';
 import { masked, maskedExcept, missingSecrets, unmasked } from '../programs/secrets/secrets.ts';
 import { readSource } from '../sandbox/modules/whole-file.ts';
-import { type CurrentTest, namelessTest } from './current-test.ts';
+import type { CurrentTest } from './current-test.ts';
 import { type DrawnValues, type Draws, isArbitrary } from './draws.ts';
 import { ScenarioError } from './input.ts';
+import { namelessTest, withoutNumber } from './test-names.ts';
 
 /** All that it takes to repeat a run. */
 export interface TestCase<Plan> {
@@ -30,7 +31,7 @@ export interface SavedFailure<Plan> extends TestCase<Plan> {
   readonly values?: readonly string[] | undefined;
   /** Set unless it is from release 0.1.0, in which several tests could have one entry. */
   readonly isOwn?: true;
-  /** Is not stored: whether it was read from such an entry, and so may be the failure of another test. */
+  /** Is not stored: whether it was read from another entry than the test's own, and so may be the failure of another test. */
   readonly mayBeForeign?: boolean;
 }
 
@@ -75,15 +76,17 @@ export class SavedFailures<Plan> {
   readonly #testFile: string;
   readonly #name: string;
   readonly #formerName: string;
+  readonly #isFromSource: boolean;
   readonly #options: string;
   #hasAdded = false;
 
   /** @param options the identity of those of the test */
-  constructor({ file, name, formerName }: CurrentTest, options: string) {
+  constructor({ file, name, formerName, isFromSource }: CurrentTest, options: string) {
     this.file = withSlashes(join(dirname(file), '__skerry__', `${basename(file)}.json`));
     this.#testFile = file;
     this.#name = name;
     this.#formerName = formerName;
+    this.#isFromSource = isFromSource;
     this.#options = sha256(options).slice(0, 12);
   }
 
@@ -93,23 +96,28 @@ export class SavedFailures<Plan> {
    * @param adapt is called for those that had other options. It returns the case to run, or why there is none
    * @throws ScenarioError if the file is damaged
    */
-  read(
+  async read(
     warn: (text: string) => void,
-    adapt: (failure: SavedFailure<Plan>) => TestCase<Plan> | string = () => 'was found with other options',
-  ): SavedFailure<Plan>[] {
+    adapt: (failure: SavedFailure<Plan>) => Promise<TestCase<Plan> | string>,
+  ): Promise<SavedFailure<Plan>[]> {
     const stored = this.#readAll();
     const listOf = (name: string) => unmasked(stored[keyIn(stored, name)] ?? [], dirname(this.file));
     const former =
       this.#formerName === this.#name ? [] : listOf(this.#formerName).filter(({ isOwn }) => !isOwn);
-    return [...listOf(this.#name), ...former].flatMap((failure) => {
-      const adapted = failure.options === this.#options ? failure : adapt(failure);
+    // A test whose number depends on the order of the calls may have had another one when it failed.
+    const isTwin = (name: string) =>
+      this.#isFromSource && name !== this.#name && withoutNumber(name) === withoutNumber(this.#name);
+    const others = [...former, ...Object.keys(stored).filter(isTwin).flatMap(listOf)];
+    const runnable: SavedFailure<Plan>[] = [];
+    for (const failure of [...listOf(this.#name), ...others]) {
+      const adapted = failure.options === this.#options ? failure : await adapt(failure);
       const missing = missingSecrets(failure.plan);
-      const mayBeForeign = former.includes(failure);
+      const mayBeForeign = others.includes(failure);
       if (missing !== undefined) warn(`a saved failure of "${this.#name}" is skipped: ${missing}`);
-      else if (typeof adapted !== 'string') return { ...failure, ...adapted, mayBeForeign };
+      else if (typeof adapted !== 'string') runnable.push({ ...failure, ...adapted, mayBeForeign });
       else if (!mayBeForeign) warn(this.#outdated(`${adapted}, so it is skipped`));
-      return [];
-    });
+    }
+    return runnable;
   }
 
   /**
@@ -120,7 +128,7 @@ export class SavedFailures<Plan> {
     const stored = this.#readAll();
     const ordinals = ['', ...Array.from({ length: 8 }, (_, at) => ` (${at + 2})`)];
     return Object.keys(stored).filter((key) => {
-      const name = key.replace(/ \(\d+\)$/, '');
+      const name = withoutNumber(key);
       if (name === namelessTest || names.includes(key) || names.includes(name)) return false;
       const isMasked = (each: string) => ordinals.some((ordinal) => key.endsWith(hashMarkOf(each + ordinal)));
       return !name.split(' > ').every(isMentioned) && !names.some(isMasked);

@@ -23,9 +23,10 @@ import { callingThread } from '../sweep/runner/perform.ts';
 import { jobOf, withPlaces } from '../sweep/runner/sweep.ts';
 import { tryWorkload } from '../sweep/runner/trial.ts';
 import { type JobRunner, WorkerPool } from '../sweep/runner/worker-pool.ts';
+import { adaptedCase } from './adapted-plan.ts';
 import { type Cases, type CountedRuns, furtherSeedsMax, mayFailTest, runCases, runWith } from './cases.ts';
 import { identifyTest, showTrace, testCommand } from './commands.ts';
-import { currentTest } from './current-test.ts';
+import { type CurrentTest, currentTest } from './current-test.ts';
 import { type DrawnValues, Draws, isArbitrary } from './draws.ts';
 import { warnOnce } from './exits.ts';
 import { evidenceIn, isHopeless } from './generated-evidence.ts';
@@ -37,6 +38,7 @@ import {
   type ScenarioValue,
 } from './input.ts';
 import type { TestCall } from './location.ts';
+import { reportOrphans } from './orphans.ts';
 import {
   countWorkers,
   runTest,
@@ -88,6 +90,7 @@ interface ScenarioRun extends Drawn, FinishedSeed {
 
 export class ScenarioCases implements Cases<SavedFailure<Scenario>, ScenarioRun> {
   readonly #call: TestCall;
+  readonly #test: CurrentTest;
   readonly #written: unknown;
   readonly #options: AssertOptions;
   readonly #isGenerated: boolean;
@@ -104,12 +107,15 @@ export class ScenarioCases implements Cases<SavedFailure<Scenario>, ScenarioRun>
   readonly #reports = new Map<Outcome, TestReport>();
   /** The result of a scenario that has needed a sweep of its own, and has ended the test. */
   #ending: TestResult | undefined;
+  /** What the latest sweep has tried, if it has passed. */
+  #passText: string | undefined;
 
   /** To be called while the test is the current one. */
   constructor(call: TestCall, written: unknown, options: AssertOptions) {
     [this.#call, this.#written, this.#options] = [call, written, options];
     this.#isGenerated = withValues(written, () => null) !== written;
-    this.#saved = new SavedFailures(currentTest(call), identityOf([written, options.set]));
+    this.#test = currentTest(call);
+    this.#saved = new SavedFailures(this.#test, identityOf([written, options.set]));
   }
 
   /**
@@ -117,8 +123,21 @@ export class ScenarioCases implements Cases<SavedFailure<Scenario>, ScenarioRun>
    * @throws ScenarioError
    */
   async run(): Promise<TestResult | undefined> {
+    const result = await this.#search();
+    if (result?.ok === false) return result;
+    reportOrphans(this.#test, this.#saved);
+    if (this.#passText !== undefined) await this.#test.annotate(this.#passText);
+    return result;
+  }
+
+  async #search(): Promise<TestResult | undefined> {
     const first = await this.#load({ seed: '1', paths: [] });
-    const saved = first.loaded.isInMemory && seedInFocus() === undefined ? this.#saved.read(warnOnce) : [];
+    const saved =
+      first.loaded.isInMemory && seedInFocus() === undefined
+        ? await this.#saved.read(warnOnce, async (failure) =>
+            adaptedCase(failure, (await this.#load(failure.drawn)).loaded),
+          )
+        : [];
     if (this.#isGenerated) return this.#runCases(saved, this.#seedsOf(first.loaded.scenario));
     const again = saved.length === 0 ? undefined : await this.#runCases(saved, []);
     return again?.verdict === 'failed'
@@ -173,6 +192,9 @@ export class ScenarioCases implements Cases<SavedFailure<Scenario>, ScenarioRun>
     const [saved, { drawn }] = [this.#saved, draws];
     const command = withVariable('SKERRY_SEED', drawn.seed, testCommand(this.#call));
     return {
+      onPass: (text) => {
+        this.#passText = text;
+      },
       ...(this.#isGenerated && { command, values: draws.texts }),
       ...(loaded.isInMemory && {
         onFailure: (seed) => saved.save({ seed, drawn }, draws.generatedTexts, 'it has not been shrunk'),

@@ -1,8 +1,11 @@
 /** What the user must know about a test in which no check has failed. */
 
 import { causeLines, differenceText, printable, type Result, statusOf } from '../../reports/index.ts';
+import { counted, duration } from '../../reports/numbers.ts';
 import { testWarningTexts } from '../../reports/terminal/test-warnings.ts';
 import { engineLimits } from '../../reports/words/engines.ts';
+import { caveatTexts, triedText } from '../../reports/words/pass.ts';
+import { faultsIn } from '../../reports/words/shown.ts';
 import type { Nondeterminism, Protocol } from '../engine/index.ts';
 import type { Loaded } from '../sweep/load/load.ts';
 
@@ -27,6 +30,23 @@ export function warningsOfPass(
       printable(`${name}: ${text}`),
     ),
   ];
+}
+
+/** The one line in which the test of a scenario says what it has tried, and what it has left out. */
+export function scenarioPassText(result: Result): string {
+  const { outcomes } = result.sweep;
+  const longestUs = Math.max(
+    0,
+    ...faultsIn(outcomes)
+      .values()
+      .map((totals) => totals.longestUs),
+  );
+  return [
+    `Passed ${counted(outcomes.length, 'run')}.`,
+    triedText(result),
+    ...(longestUs > 0 ? [`The longest fault lasted ${duration(longestUs / 1000)}.`] : []),
+    ...caveatTexts(result).map((text) => `${text}.`),
+  ].join(' ');
 }
 
 export const differenceLines = (differing: Nondeterminism): string[] => [

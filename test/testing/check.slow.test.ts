@@ -270,6 +270,7 @@ describe('toHold', () => {
     ];
     expect(good.outcomes[0]).toHold('linearizable');
     expect(bad.outcomes[0]).not.toHold();
+    expect(() => expect(good.outcomes[0]).toHold('linearisible')).toThrow('was not checked');
     await expect(split).toHold('linearizable', { seeds: 2 });
     await expect({ extends: 'raft/partition' }).toHold('linearizable', { seeds: 2 });
     await expect(partitioned).not.toHold('linearizable', { seeds: 2, shrink: false });

@@ -194,6 +194,16 @@ describe('a protocol that is a value, and fails under a partition', () => {
     },
   );
 
+  test('still runs under other options, unless they forbid its faults', async () => {
+    const warn = vi.spyOn(console, 'warn').mockImplementation(() => {});
+    onTestFinished(() => warn.mockRestore());
+    await search(fixed, { seeds: 100 });
+    const longer = { ...fixed, duration: '2s', nemesis: { faults: ['partition', 'pause'] } };
+    expect((await search(longer, { seeds: 1 })).message).toContain('was the only run');
+    await search({ ...fixed, nemesis: { faults: ['clock'] } }, { seeds: 1 }).catch(() => {});
+    expect(warn).toHaveBeenCalledWith(expect.stringContaining('needs the fault partition'));
+  });
+
   test('is repeated by the seed in its command', async () => {
     const { seed, commands } = await search(written, { seeds: 100, shrink: false });
     const number = Number.parseInt(seed!, 10);

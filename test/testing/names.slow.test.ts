@@ -10,7 +10,8 @@ const { folder, write } = workplace();
 const root = fileURLToPath(new URL('../..', import.meta.url));
 mkdirSync(join(folder, 'node_modules'));
 symlinkSync(root, join(folder, 'node_modules/skerry'));
-symlinkSync(join(root, 'node_modules/vitest'), join(folder, 'node_modules/vitest'));
+for (const name of ['vitest', 'fast-check'])
+  symlinkSync(join(root, 'node_modules', name), join(folder, 'node_modules', name));
 write('vitest.config.mjs', `export default { test: { server: { deps: { external: [/\\/dist\\//] } } } };`);
 
 /** Writes a file of tests that all call `simulate` through one helper. With `BUG`, each of them fails. */
@@ -39,7 +40,12 @@ test.each([
   ['node:test', 'a.mjs', ['--test-reporter=spec']],
   ['vitest', 'b.test.mjs', ['node_modules/vitest/vitest.mjs', 'run', '--reporter=verbose']],
 ])('with %s', (runner, file, words) => {
-  const others = `test('twin', () => run()); test('twin', () => run());`;
+  const others = `test('twin', () => run()); test('twin', () => run());
+    const fc = await import('fast-check');
+    const { assertHolds } = await import('skerry');
+    const calm = () => simulate({ faults: [] }, () => {});
+    test('a property', () => fc.assert(fc.asyncProperty(fc.nat(), calm), { numRuns: 7 }));
+    test('a scenario', () => process.env.CI && assertHolds({ protocol: 'election', faults: [] }, { seeds: 2 }));`;
   fileOf(file, runner, `describe('a suite', () => { test('first', () => run()); });\n${others}`);
   started([...words, file], { BUG: '1' });
   expect(Object.keys(savedIn(file))).toEqual(['a suite > first', 'twin', 'twin (2)']);
@@ -47,11 +53,22 @@ test.each([
   fileOf(file, runner, `describe('a suite', () => { test.skip('first', () => run()); });\n${others}`);
   const skipped = started([...words, file], { CI: 'true' });
   expect(skipped).toMatchObject({ status: 0, text: expect.stringContaining('Passed 1 run without faults') });
+  expect(skipped.text).toMatch(/Passed 7 runs without faults.*Passed 2 runs\. Tried no faults/s);
 
   fileOf(file, runner, `describe('a suite', () => { test('renamed', () => run()); });\n${others}`);
   const lost = expect.stringContaining('has no test "a suite > first"');
   expect(started([...words, file], { CI: 'true' })).toMatchObject({ status: 1, text: lost });
   expect(started([...words, file], {})).toMatchObject({ status: 0, text: lost });
+});
+
+test('concurrent tests of one table have an entry each, and no filter hides one', () => {
+  const table = `test.concurrent.each(['a', 'b'])('row %s', (row) => simulate({ faults: [], seeds: row === process.env.ROW ? [7] : [1] }, () => row === 'a' || !process.env.BUG));`;
+  const file = fileOf('d.test.mjs', 'vitest', table);
+  const vitest = ['node_modules/vitest/vitest.mjs', 'run', file];
+  started(vitest, { BUG: '1', ROW: 'b' });
+  expect(Object.keys(savedIn(file))).toEqual(['row %s (2)']);
+  expect(started([...vitest, '-t', 'row b'], { BUG: '1' }).text).toContain('seed 7 failed');
+  expect(started(vitest, { CI: 'true' }).status).toBe(0);
 });
 
 test('an entry that several tests shared in release 0.1.0 still runs in each', () => {

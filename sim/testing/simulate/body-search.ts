@@ -15,6 +15,7 @@ import { hasOnlyWarnings } from '../../engine/search/sweep.ts';
 import { testCheck } from '../../engine/verdict/results.ts';
 import type { TimedFault } from '../../engine/world/spec.ts';
 import type { Loaded } from '../../sweep/load/load.ts';
+import { forbiddenIn } from '../adapted-plan.ts';
 import { type DrawnValues, Draws } from '../draws.ts';
 import { foreignFrames } from '../location.ts';
 import type { TestCase } from '../saved-failures.ts';
@@ -22,7 +23,7 @@ import { type AnyOptions, type FaultName, faultsDefault } from './options.ts';
 import type { Runner } from './runner.ts';
 import { RunningBody } from './running-body.ts';
 import { type ClientHost, ScenarioClients } from './scenario-clients.ts';
-import { forbiddenIn, type Search, type ShrinkControl, type TestRun } from './search.ts';
+import type { Search, ShrinkControl, TestRun } from './search.ts';
 import type { Sim } from './types.ts';
 
 type BodyRun = TestRun<StepPlan>;
@@ -190,7 +191,7 @@ export class BodySearch implements Search<StepPlan> {
 
   adapt(saved: TestCase<StepPlan>): TestCase<StepPlan> | string {
     if (saved.plan !== undefined && !('paceUs' in saved.plan)) return 'was found with a workload';
-    return forbiddenIn(saved.plan?.faults ?? [], this.#kinds) ?? saved;
+    return forbiddenIn(saved.plan?.faults ?? [], this.#loaded.scenario) ?? saved;
   }
 
   isDisarmed(saved: TestCase<StepPlan>, { testCase }: BodyRun): boolean {

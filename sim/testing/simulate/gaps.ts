@@ -59,7 +59,7 @@ function neverSucceeding({ scenario, catalogue }: Searchable, outcomes: readonly
 }
 
 /** The methods and message handlers that were called, but have succeeded in no run. */
-export function methodsNeverSucceeding(runs: Runs): MethodRecord[] {
+export function methodsNeverSucceeding(runs: readonly Pick<TestRun<unknown>, 'usage'>[]): MethodRecord[] {
   const records = runs.flatMap(({ usage }) => usage?.methods ?? []);
   return [...Map.groupBy(records, ({ group, name }) => `${group}.${name}`).values()].flatMap((alike) =>
     alike.some(({ hasSucceeded }) => hasSucceeded) ? [] : (alike.find(({ mistake }) => mistake) ?? alike[0]!),

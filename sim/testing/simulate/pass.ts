@@ -1,9 +1,10 @@
 /** The one line in which a test that has passed says what it has tried, and what it has left out. */
-import type { Result } from '../../../reports/index.ts';
+
 import { counted } from '../../../reports/numbers.ts';
 import { listed } from '../../../reports/words/faults.ts';
 import { faultNames as faultWords } from '../../../reports/words/pass.ts';
 import { distinctBy } from '../../check/collections.ts';
+import type { Outcome } from '../../engine/index.ts';
 import { formatDuration } from '../../engine/scenario/index.ts';
 import { methodsNeverSucceeding } from './gaps.ts';
 import { type AnyOptions, type FaultName, faultNames, faultsDefault } from './options.ts';
@@ -11,13 +12,21 @@ import type { TestRun } from './search.ts';
 
 const roughly = (us: number): string => formatDuration(us < 1000 ? us : Number(us.toPrecision(2)));
 
+/** What the line needs of a run. A property keeps that for all of its runs. */
+export type TriedRun = Pick<TestRun<unknown>, 'usage'> & Pick<Outcome, 'faults'>;
+
+/** Those of the runs that count. */
+export const triedIn = (runs: readonly TestRun<unknown>[]): TriedRun[] =>
+  runs.flatMap(({ usage, outcome, isCutShort }) => (isCutShort ? [] : { usage, faults: outcome.faults }));
+
+/** @param uncalled the methods of the workload that no client has called */
 export function passText(
-  { sweep }: Result,
-  runs: readonly TestRun<unknown>[],
+  runs: readonly TriedRun[],
   { faults }: AnyOptions,
+  uncalled: readonly string[] = [],
 ): string {
   const usages = runs.flatMap(({ usage }) => usage ?? []);
-  const hasHit = (kind: FaultName) => sweep.outcomes.some((outcome) => outcome.faults[kind]);
+  const hasHit = (kind: FaultName) => runs.some((run) => run.faults[kind]);
   const whyNot = (kind: FaultName) => {
     if (!(faults ?? faultsDefault).includes(kind)) return 'not in faults';
     const isWaiting =
@@ -39,7 +48,7 @@ export function passText(
   const sentence = (opening: string, items: readonly string[]) =>
     items.length > 0 ? `${opening} ${items.join(', ')}.` : [];
   return [
-    `Passed ${counted(sweep.outcomes.length, 'run')}`.concat(
+    `Passed ${counted(runs.length, 'run')}`.concat(
       tried.length > 0
         ? ` with ${listed(tried)}. The longest fault lasted ${roughly(longestUs)}.`
         : ' without faults.',
@@ -51,7 +60,7 @@ export function passText(
       'Never succeeded:',
       methodsNeverSucceeding(runs).map(({ group, name }) => `${group}.${name}`),
     ),
-    sweep.unsentOperations ? `No client called ${listed(sweep.unsentOperations, 'or')}.` : [],
+    uncalled.length > 0 ? `No client called ${listed(uncalled, 'or')}.` : [],
     heldUs < Infinity ? `The system was so busy that sim.eventually only held for ${roughly(heldUs)}.` : [],
   ]
     .flat()

@@ -3,6 +3,7 @@ import { getOrCreate } from '../../check/collections.ts';
 import { discard, isCalledByProperty } from '../calling-property.ts';
 import { vitestWorker } from '../current-test.ts';
 import type { TestLocation } from '../location.ts';
+import { type TriedRun, triedIn } from './pass.ts';
 import type { TestRun } from './search.ts';
 
 /** A property fails once it has discarded this many calls in a row. */
@@ -16,8 +17,10 @@ const settledRuns = 200;
 export class Property<Plan> {
   /** Its latest failure. Once there is one, fast-check is trying simpler values. */
   failure: TestRun<Plan>['testCase'] | undefined;
-  /** The runs that have passed. */
+  /** The runs that have passed, until there are enough for a verdict. */
   readonly runs: TestRun<Plan>[] = [];
+  /** A summary of every run that has passed. */
+  readonly tried: TriedRun[] = [];
   #seeds = 0;
   #discardedInRow = 0;
   readonly #told = new Set<string>();
@@ -51,6 +54,7 @@ export class Property<Plan> {
   add(runs: readonly TestRun<Plan>[], havePassed: boolean): 'passed' | 'discarded' | 'hopeless' {
     const isSettled = this.#isSettled;
     if (!isSettled) this.runs.push(...runs);
+    this.tried.push(...triedIn(runs));
     const counts = ({ lacksFaults, isCutShort, isPreempted, outcome }: TestRun<Plan>) =>
       !lacksFaults && !isCutShort && !isPreempted && outcome.verdict !== 'inconclusive';
     this.#discardedInRow = (isSettled || havePassed) && runs.some(counts) ? 0 : this.#discardedInRow + 1;

@@ -1,10 +1,8 @@
 /** What the two kinds of tests have in common: those whose body makes the calls, and those with a workload. */
 import type { Finding, Outcome } from '../../engine/index.ts';
-import type { Fault } from '../../engine/world/spec.ts';
 import type { MethodRecord } from '../../programs/objects/methods.ts';
 import type { Draws } from '../draws.ts';
 import type { TestCase } from '../saved-failures.ts';
-import { faultNames } from './options.ts';
 import type { Survivor } from './survivors.ts';
 
 /** What a body has done in one run, as far as the verdict or the line of a pass depends on it. */
@@ -75,17 +73,6 @@ export const caseOf = <Plan>(seed: string): TestCase<Plan> => ({
   seed,
   drawn: { seed: seed.split('+')[0]!, paths: [] },
 });
-
-/** Says that a saved failure has a fault which the option `faults` could allow, but which is not among these kinds, if it has. */
-export function forbiddenIn(
-  faults: readonly { readonly fault: Fault }[],
-  kinds: readonly string[],
-): string | undefined {
-  const kind = faults
-    .map(({ fault }) => fault.kind)
-    .find((each) => faultNames.some((name) => name === each) && !kinds.includes(each));
-  return kind && `needs the fault ${kind}, which the test no longer has`;
-}
 
 /** Whether a run is inconclusive for a reason that other seeds will not cure. */
 export const isHopeless = ({ unsupported, nondeterminismSource, reasons }: Outcome): boolean =>

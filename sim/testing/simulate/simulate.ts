@@ -1,13 +1,11 @@
 /** What a call of `simulate` does. **Read this file first.** */
 
-import { masked } from '../../programs/secrets/secrets.ts';
 import { currentHeartbeat } from '../../sandbox/guards/pump.ts';
 import { loadAcceptedFindings } from '../../sweep/load/accepted-findings.ts';
 import { type CurrentTest, currentTest, mustBeAwaited } from '../current-test.ts';
 import { warnOnce } from '../exits.ts';
 import { asScenarioError } from '../input.ts';
 import type { TestCall } from '../location.ts';
-import { reportOrphans } from '../orphans.ts';
 import { identityOf, SavedFailures } from '../saved-failures.ts';
 import { seedsFor } from '../seeds.ts';
 import { BodySearch } from './body-search.ts';
@@ -34,7 +32,6 @@ export async function simulateAt(location: TestCall, given: readonly unknown[]):
       body as (sim: Sim) => unknown,
     );
     await new SimulatedTest(parts, property).run();
-    if (property === undefined) reportOrphans(parts.runner.test, parts.saved);
   };
   // The property must know of this call before it first waits for a file.
   await mustBeAwaited('simulate', () => (property === undefined ? run() : property.during(run)));
@@ -88,6 +85,5 @@ export async function prepare(
     seedsPerCall: typeof seeds === 'number' ? seeds : 1,
     options,
     warn: warnOnce,
-    annotate: (text) => test.annotate(masked(text)),
   };
 }

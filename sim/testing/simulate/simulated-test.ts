@@ -10,6 +10,7 @@ import { discard } from '../calling-property.ts';
 import { type Cases, type CountedRuns, furtherSeedsMax, mayFailTest, runCases, runWith } from '../cases.ts';
 import { print } from '../exits.ts';
 import type { TestLocation } from '../location.ts';
+import { reportOrphans } from '../orphans.ts';
 import type { SavedFailure, SavedFailures, TestCase } from '../saved-failures.ts';
 import { seedInFocus } from '../seeds.ts';
 import { warningsOfPass } from '../warnings.ts';
@@ -17,7 +18,7 @@ import { countingAssertions } from './assertions.ts';
 import { failureError, inconclusiveError, outsideState, unprovenError } from './failure.ts';
 import { evidenceIn, gapTexts, lastingGapTexts } from './gaps.ts';
 import type { AnyOptions } from './options.ts';
-import { passText } from './pass.ts';
+import { passText, triedIn } from './pass.ts';
 import type { Property } from './property.ts';
 import type { Runner } from './runner.ts';
 import { caseOf, isHopeless, type Search, type TestRun } from './search.ts';
@@ -35,8 +36,6 @@ export interface TestParts<Plan> {
   readonly options: AnyOptions;
   /** Tells the user something that does not fail the test. */
   warn(text: string): void;
-  /** Attaches a text to the test, which its runner only shows on request. */
-  annotate(text: string): unknown;
 }
 
 export class SimulatedTest<Plan> implements Cases<TestCase<Plan>, TestRun<Plan>> {
@@ -64,17 +63,17 @@ export class SimulatedTest<Plan> implements Cases<TestCase<Plan>, TestRun<Plan>>
   }
 
   /** The saved failures that can run under the options that the test has now. */
-  #savedFailures(): TestCase<Plan>[] {
+  #savedFailures(): Promise<TestCase<Plan>[]> {
     const { saved, search, warn } = this.#parts;
-    return saved.read(warn, (failure) => search.adapt(failure));
+    return saved.read(warn, async (failure) => search.adapt(failure));
   }
 
   async #runAll(): Promise<void> {
-    const { search, loaded, location, seeds, options, acceptedFindings, annotate } = this.#parts;
+    const { search, loaded, location, seeds, options, acceptedFindings, runner, saved } = this.#parts;
     const last = Number.parseInt(seeds.at(-1)!, 10) || 0;
     const forEvidence = search.seedsBetween(last + 1, last + furtherSeedsMax);
     const { result, runs } = await runCases(this, {
-      saved: this.#savedFailures(),
+      saved: await this.#savedFailures(),
       seeds,
       forEvidence,
       acceptedFindings,
@@ -83,7 +82,8 @@ export class SimulatedTest<Plan> implements Cases<TestCase<Plan>, TestRun<Plan>>
     if (error !== undefined) throw error;
     if (result.sweep.verdict !== 'passed') throw unprovenError(location, result);
     this.#warnOf(result, gapTexts(loaded.scenario, runs));
-    await annotate(passText(result, runs, options));
+    reportOrphans(runner.test, saved);
+    await runner.test.annotate(passText(triedIn(runs), options, result.sweep.unsentOperations));
   }
 
   /** A call of a property cannot know whether it is the last, so it only counts if all runs so far would pass together. */
@@ -91,7 +91,7 @@ export class SimulatedTest<Plan> implements Cases<TestCase<Plan>, TestRun<Plan>>
     const { search, location, seedsPerCall, acceptedFindings } = this.#parts;
     const { failure, earlier } = property;
     const { result, runs } = await runCases(this, {
-      saved: failure === undefined ? this.#savedFailures() : search.variantsOf(failure),
+      saved: failure === undefined ? await this.#savedFailures() : search.variantsOf(failure),
       seeds: search.seedsBetween(...property.takeSeeds(seedsPerCall)),
       ...{ earlier, acceptedFindings },
     });
@@ -101,10 +101,21 @@ export class SimulatedTest<Plan> implements Cases<TestCase<Plan>, TestRun<Plan>>
     if (failure !== undefined) discard();
     const flaw = this.#flawIn(result, runs);
     if (flaw !== undefined) throw property.endedBy(flaw);
+    if (this.#isFirst) this.#afterFirstCall(property);
     const fate = property.add(runs, result.sweep.verdict === 'passed');
     this.#warnOf(fate === 'passed' ? result : undefined, lastingGapTexts(property.runs));
     if (fate === 'discarded') discard();
     if (fate === 'hopeless') throw property.endedBy(unprovenError(location, result));
+  }
+
+  #afterFirstCall(property: Property<Plan>): void {
+    const { runner, saved, options } = this.#parts;
+    runner.test.annotateAtEnd(() => passText(property.tried, options));
+    try {
+      reportOrphans(runner.test, saved);
+    } catch (error) {
+      throw property.endedBy(error as Error);
+    }
   }
 
   /** Runs the seed in `SKERRY_SEED`, and prints its events. A failure is then shrunk and saved like any other. */

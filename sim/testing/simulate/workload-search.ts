@@ -13,24 +13,22 @@ import {
 import type { TestSetUp } from '../../engine/run/drivers/set-up.ts';
 import { focusedOn } from '../../engine/run/judging/causes.ts';
 import { missingParts, type Profile } from '../../engine/run/profile/profile.ts';
-import { restartsAll } from '../../engine/scenario/catalogue/stall.ts';
-import { isOpen } from '../../engine/scenario/open.ts';
 import { measureSystem } from '../../engine/search/profile/measure.ts';
 import { partsFor } from '../../engine/search/profile/needs.ts';
 import { asShrunk } from '../../engine/search/shrink/shrunk.ts';
 import { simulate } from '../../engine/search/simulate.ts';
 import { hasOnlyWarnings } from '../../engine/search/sweep.ts';
 import { hadFaults } from '../../engine/search/unproven.ts';
-import type { Fault } from '../../engine/world/spec.ts';
 import { exporterOf, homesOf, lackOfMember, type Offer, offersIn } from '../../programs/objects/exporters.ts';
 import type { ObjectMachine, RunningObject } from '../../programs/objects/running-object.ts';
 import type { Loaded } from '../../sweep/load/load.ts';
+import { adaptedCase } from '../adapted-plan.ts';
 import { type DrawnValues, Draws } from '../draws.ts';
 import type { TestCase } from '../saved-failures.ts';
-import { type AnyOptions, faultsDefault } from './options.ts';
+import type { AnyOptions } from './options.ts';
 import type { Runner } from './runner.ts';
 import { RunningBody } from './running-body.ts';
-import { caseOf, forbiddenIn, type Search, type ShrinkControl, type TestRun } from './search.ts';
+import { caseOf, type Search, type ShrinkControl, type TestRun } from './search.ts';
 import type { Sim } from './types.ts';
 
 type WorkloadRun = TestRun<Scenario>;
@@ -116,29 +114,8 @@ export class WorkloadSearch implements Search<Scenario> {
     return [testCase];
   }
 
-  /** Its faults and its operations stay. What is expected of the objects is what the test says now. */
   adapt(saved: TestCase<Scenario>): TestCase<Scenario> | string {
-    const { plan } = saved;
-    if (plan === undefined) return saved;
-    const { workload, checks, warnings } = this.#loaded.scenario;
-    if (plan.workload?.type !== workload.type) return 'was found with another workload, or with none';
-    const kinds = this.#faults ?? faultsDefault;
-    const restart: Fault = { kind: 'kill', targets: 'all', storage: 'keep' };
-    const faults = [...plan.faults, ...(restartsAll(plan.readBack) ? [{ fault: restart }] : [])];
-    const options = {
-      ...plan.workload.options,
-      ...Object.fromEntries(
-        Object.entries(workload.options).filter(
-          ([name]) => !isOpen(this.#loaded.scenario, `workload.${name}`),
-        ),
-      ),
-    };
-    return (
-      forbiddenIn(faults, kinds) ?? {
-        ...saved,
-        plan: { ...plan, checks, warnings, workload: { ...plan.workload, options } } as Scenario,
-      }
-    );
+    return adaptedCase(saved, this.#loaded);
   }
 
   isDisarmed({ plan }: TestCase<Scenario>, { outcome }: WorkloadRun): boolean {

@@ -43,17 +43,12 @@ export class Lab {
       ...currentTest(location),
       file: join(this.folder, 'a.test.ts'),
       isLate: () => this.isLate(),
+      siblings: 'unknown' as const,
+      annotate: (text: string) => this.annotations.push(text),
     };
     const run = async () => {
       const parts = await prepare(location, current, options, body);
-      await new SimulatedTest(
-        {
-          ...parts,
-          warn: (text) => this.warnings.push(text),
-          annotate: (text) => this.annotations.push(text),
-        },
-        property,
-      ).run();
+      await new SimulatedTest({ ...parts, warn: (text) => this.warnings.push(text) }, property).run();
     };
     await (property === undefined ? run() : property.during(run));
   }

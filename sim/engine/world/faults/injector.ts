@@ -20,7 +20,7 @@ export interface FaultInjector<K extends FaultKind = FaultKind> {
   /** What `NemesisKind.variants` can contain, mildest first. */
   readonly variants?: readonly string[];
   /** The variants that a nemesis must allow for this fault. Needed if there are any. */
-  variantsOf?(fault: FaultOf<K>, world: World): readonly string[];
+  variantsOf?(fault: FaultOf<K>, world: Pick<World, 'servers'>): readonly string[];
 }
 
 /** A fault in force. */

@@ -25,6 +25,13 @@ export function allowsFault({ faults }: PermittedSpec, kind: FaultKind, variant?
   return allowed !== undefined && (variant === undefined || (allowed.variants?.includes(variant) ?? true));
 }
 
+/** Whether a nemesis has the kind of a fault, and all the variants that it combines. */
+export function allowsVariantsOf(spec: PermittedSpec, fault: Fault, world: Pick<World, 'servers'>): boolean {
+  if (fault.kind === 'disk' && fault.shape === 'failed-sync') return spec.failsSyncs === true;
+  const variants = injectorOf(fault.kind).variantsOf?.(fault, world) ?? [];
+  return allowsFault(spec, fault.kind) && variants.every((variant) => allowsFault(spec, fault.kind, variant));
+}
+
 export const clockLimitsOf = ({ faults }: PermittedSpec): Pick<NemesisKind, 'offsetUsMax' | 'driftPpmMax'> =>
   faults.find(({ kind }) => kind === 'clock') ?? {};
 
@@ -47,7 +54,11 @@ export class Permissions {
 
   /** The fault, or a milder one if it goes too far. Undefined if the scenario rules out its kind, one of its variants, or its targets. */
   limit(fault: Fault): Fault | undefined {
-    if (!this.#hasVariantsOf(fault) || !this.#hasTargetsOf(fault) || this.#endsSparedClient(fault))
+    if (
+      !allowsVariantsOf(this.#spec, fault, this.#world) ||
+      !this.#hasTargetsOf(fault) ||
+      this.#endsSparedClient(fault)
+    )
       return undefined;
     if (fault.kind === 'kill') return { ...fault, storage: this.storage(fault.storage) };
     return fault.kind === 'clock' ? this.#limitClock(fault) : fault;
@@ -58,12 +69,6 @@ export class Permissions {
     if (fault.kind !== 'kill' || typeof fault.targets === 'string') return this.limit(fault) !== undefined;
     const isTooHarsh = fault.storage !== 'keep' && !this.allowsStorage(fault.storage);
     return !isTooHarsh && fault.targets.every((id) => this.mayKill(this.#world.machine(id)));
-  }
-
-  #hasVariantsOf(fault: Fault): boolean {
-    if (fault.kind === 'disk' && fault.shape === 'failed-sync') return this.#spec.failsSyncs === true;
-    const variants = injectorOf(fault.kind).variantsOf?.(fault, this.#world) ?? [];
-    return this.allows(fault.kind) && variants.every((variant) => this.allows(fault.kind, variant));
   }
 
   /** Faults that split the whole system have no targets, and those of the kind `client` are meant for clients whatever the targets are. */
