@@ -10,6 +10,8 @@ const cures: Partial<Record<NonNullable<Cause['kind']>, string>> = {
     'No lease can rule out two holders under every fault. Give each holder a fencing token, and let your data refuse writes with an older one. To accept it, add the length of the lease to the workload, as in lease: 10s.',
   'two holders':
     'Take the lock, or take over an expired one, in a single atomic step. Renew it before it expires, or stop the holder in time by calling lost. If the lease belongs to a session that begins before the grant, add session: true to the workload.',
+  'slow grant':
+    'Count the lease from before the request, and call lost when it ends. To accept two holders after a fault, give the workload the length of the lease, as in lease: 1s.',
   'unnoticed loss':
     'Call lost when the lock expires or a renewal fails. Renew it only if it still has the value that this holder gave it, and never create it again. If the holder only needs more time, raise notice in the workload; if it cannot be told at all, remove the parameter lost.',
   'stale release':

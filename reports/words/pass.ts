@@ -35,6 +35,8 @@ const namedMax = 3;
  * if that was waived, and one that was mostly undecided. The warnings tell of those.
  */
 export function heldText({ scenario, sweep }: Result): string {
+  if (scenario.checks.length === 0 && checksOf(sweep).length === 0)
+    return 'Nothing was checked, since the list of checks is empty';
   const checks = checksOf(sweep).filter(([name]) => !(name in sweep.sometimes));
   const held = checks.flatMap(([name, totals]) => (hasHeld(totals) ? name : []));
   const doubtful = checks.flatMap(([name, { seeds }]) => (seeds.violated ? checkWords.get(name)?.held : []));

@@ -27,6 +27,10 @@ export const cache = defineWorkload({
       0,
       "Gives each value its own time to live, up to this limit. With 0, values use the caches' time to live.",
     ),
+    invalidates: flag(
+      true,
+      'A write removes or replaces the old value in all caches. With false, they may serve it until it expires.',
+    ),
     skewed: flag(
       true,
       'Use the n-th key 1/n as often as the first one (Zipf), instead of all equally often.',

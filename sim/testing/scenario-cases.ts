@@ -251,8 +251,9 @@ export class ScenarioCases implements Cases<SavedFailure<Scenario>, ScenarioRun>
   }
 
   /** A scenario that is drawn for the first time is also tried out, and runs its pinned seeds. */
-  async *runsOf(number: string): AsyncGenerator<ScenarioRun> {
+  async *runsOf(given: string): AsyncGenerator<ScenarioRun> {
     if (this.#ending !== undefined) return;
+    const number = String(Number.parseInt(given, 10));
     const drawn = await this.#load({ seed: number, paths: [] });
     const { loaded } = drawn;
     const [isFirst, isUntried] = [this.#tried.size === 0, !this.#tried.has(loaded.hash)];
@@ -260,7 +261,7 @@ export class ScenarioCases implements Cases<SavedFailure<Scenario>, ScenarioRun>
     if (choosesOwnSeeds(loaded)) return isUntried ? this.#sweep(drawn) : undefined;
     if (isUntried) await tryWorkload(loaded, { pool: this.#poolFor(drawn) }, this.#options.signal, warnAbout);
     for (const pinned of isUntried ? loaded.scenario.seeds : []) yield this.#run(drawn, pinned);
-    const [seed] = seedsBetween(Number(number), Number(number), loaded.scenario);
+    const [seed] = given === number ? seedsBetween(Number(number), Number(number), loaded.scenario) : [given];
     const run = await this.#run(drawn, seed!, isFirst);
     if (seedInFocus() !== undefined) await showTrace(loaded, seed!);
     yield run;

@@ -96,6 +96,18 @@ export class LeaseExemptions {
     return worst;
   }
 
+  /** Whether nothing has hindered a holder by a given time but what has delayed its grant, and was over when that arrived. */
+  wasOnlyGrantedLate(hold: LockHold, atUs: number): boolean {
+    const grantedUs = this.grantedUs(hold);
+    const { harmful } = this.duringLease(hold, atUs, grantedUs);
+    const { holder, rivals } = this.#clocksOf(hold, harmful, { fromUs: grantedUs, toUs: atUs });
+    return (
+      this.leaseStartUs(hold, grantedUs) === grantedUs &&
+      holder.length + rivals.length === 0 &&
+      harmful.every((each) => stops(each) && each.toUs <= hold.fromUs)
+    );
+  }
+
   /** The hindrances that have reached a lease by a given time: those that the lock must survive, and the others. */
   duringLease(
     hold: LockHold,

@@ -20,6 +20,7 @@ const check = 'lease';
 
 const causeNames = {
   'two holders': 'two holders of a lock, which no fault explains',
+  'slow grant': 'two holders of a lock, because its lease is counted from the grant',
   'stale release': 'release of a lock that belongs to another holder',
   'unnoticed loss': 'holder that is not told that it has lost its lock',
   'stale token': 'fencing token that does not rise',
@@ -52,7 +53,7 @@ export function leasesKept(log: LockLog, history: History, endUs: number): Verdi
       mayHideViolation: true,
     };
   const judge = new Judge(log, history, endUs);
-  const errors = [judge.unexplainedOverlap(), judge.unnoticedLoss(), judge.staleToken()]
+  const errors = [judge.unexplainedOverlap(), judge.slowGrant(), judge.unnoticedLoss(), judge.staleToken()]
     .filter((violation) => violation !== undefined)
     .sort((left, right) => left.atUs! - right.atUs!);
   const violations = [...errors, judge.lostLease() ?? []].flat();
@@ -138,6 +139,26 @@ class Judge {
         : `a release of ${show(loser.key)} by ${who} may have arrived`;
     const message = `${release} when it already belonged to ${loser.client}, and ${winner.client} then got it at ${moment(atUs)}, while ${loser.client} still held it`;
     return this.#violation('stale release', message, atUs, [...intruders, loser, winner]);
+  }
+
+  /**
+   * A lock that tells its holders of a loss, and has no token, offers them nothing else to rely on. It can allow for a slow grant by counting
+   * its lease from the request.
+   */
+  slowGrant(): Violation | undefined {
+    const { leaseUs, hasSession } = this.#log.terms;
+    if (leaseUs !== undefined || hasSession) return undefined;
+    const overlap = this.#explained.find(
+      ({ loser, atUs, isCertain }) =>
+        isCertain &&
+        loser.canBeTold &&
+        loser.token === undefined &&
+        this.#exemptions.wasOnlyGrantedLate(loser, atUs),
+    );
+    if (overlap === undefined) return undefined;
+    const { atUs, loser, winner } = overlap;
+    const message = `${loser.client} and ${winner.client} both held ${show(loser.key)} at ${moment(atUs)}, because ${loser.client} had asked for it at ${moment(loser.askedUs)} and only got it at ${moment(loser.fromUs)}`;
+    return this.#violation('slow grant', message, atUs, [loser, winner]);
   }
 
   unnoticedLoss(): Violation | undefined {

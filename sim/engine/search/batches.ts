@@ -9,6 +9,7 @@ import type { AskedSeeds, Searchable, SeedBatch } from './method.ts';
 import { methodOf } from './method.ts';
 import { onlyRepeatsWrongData } from './repetition.ts';
 import { withSingleFaults } from './single-fault-phase.ts';
+import { calmSeedsAfter } from './strategies/calm.ts';
 import { hasOnlyWarnings, judgeSweep, lacksEvidence, reasonsOfRuns } from './sweep.ts';
 import type { SweepFacts } from './sweep-result.ts';
 import { hasTimings, timingSeeds } from './timings.ts';
@@ -77,7 +78,8 @@ export const isToleratedBy = (
 ): boolean => wanted.isTolerated?.(outcome) ?? hasOnlyWarnings(scenario, outcome);
 
 /**
- * Yields the seeds of single faults, the wanted ones, then those for evidence and for its effort, and then the reserve.
+ * Yields the seeds of single faults, the wanted ones, then those for evidence and for its effort, calm ones if a warning calls for them, and
+ * then the reserve.
  * @param outcomes the caller appends those of each batch before it asks for the next one
  * @param branches adds branches of earlier runs to each batch
  */
@@ -157,6 +159,13 @@ export function* batchesOf(
     const taken = branches?.take(Math.floor(size / runsPerBranch)) ?? [];
     yield batch([...taken, ...seeds.slice(0, size - taken.length)], further);
   }
+
+  // Somebody who asks for one seed wants only that run.
+  if (outcomes.length > 1 && scenario.nemesis !== undefined && !hasEnded(wanted))
+    yield* untilNoneIsDue(
+      () => calmSeedsAfter(outcomes),
+      (seeds) => [batch(seeds)],
+    );
 
   const tried = new Set<string>();
   while (outcomes.length > 0 && !hasEnded()) {

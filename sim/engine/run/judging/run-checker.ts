@@ -19,6 +19,7 @@ import {
   withUnjudged,
 } from '../../verdict/results.ts';
 import type { DueCheck } from '../../verdict/waiting.ts';
+import { withWrongDataJudged } from '../../verdict/wrong-data.ts';
 import { finishedRun, type Run } from '../build.ts';
 import type { AppliedCheck } from './check-runner.ts';
 import type { DataInvariants } from './data-invariants.ts';
@@ -296,6 +297,15 @@ export class RunChecker {
     return `another check put off the final reads by ${showUs(delayUs)}, so nothing shows that this one held in time; raise its option settle, or its timeoutMs, to that time`;
   }
 
+  /** Whether a check has been given another `settle` than its default, or a cache has reported how stale it may be. */
+  #hasStalenessBound(judged: Judged): boolean {
+    const isGiven = 'monitor' in judged && judged.options.settle !== judged.check.options?.settle?.default;
+    return (
+      isGiven ||
+      this.#run.checks.applied.some(({ check, options, source }) => check.staleMs?.(options, source?.latest))
+    );
+  }
+
   #exempt(
     check: Judged,
     violations: readonly Violation[],
@@ -304,7 +314,12 @@ export class RunChecker {
     const run = this.#run;
     const isDamaged = run.scenario.nemesis?.damage === 'any' && run.faults.counts().disk !== undefined;
     const circumstances = { withRightClocks, isDamaged, ...this.#finished() };
-    const entry = afterExemptions(violations, check.timing.class, circumstances);
+    const left = withWrongDataJudged(violations, {
+      ...circumstances,
+      hasStalenessBound: this.#hasStalenessBound(check),
+    });
+    if (left.length === 0) return { result: { is: 'held', judged: 1, unit: 'state' }, violations: [] };
+    const entry = afterExemptions(left, check.timing.class, circumstances);
     return 'triedBy' in check && check.triedBy !== undefined && isError(entry.result) ? notPromised : entry;
   }
 }
