@@ -2,7 +2,10 @@
  * What a simulated program must not use, and what it uses instead. `guards.ts` enforces these tables, except that a machine
  * which runs a protocol gets the functions in `machine-globals.ts` during its turns.
  */
-import { isMachineTimer } from './machine-globals.ts';
+import { webcrypto } from 'node:crypto';
+import { type GlobalsSource, isMachineTimer } from './machine-globals.ts';
+import { signsRandomly } from './random-signatures.ts';
+import { bindDatabase } from './sqlite/machine-database.ts';
 
 export interface Forbidden {
   /** What to use instead: the end of the sentence `fetch is not allowed in a simulated program: …`. */
@@ -13,6 +16,8 @@ export interface Forbidden {
   readonly name?: string;
   /** Whether the function that it returns is forbidden too, since that may have been made before the run. */
   readonly forbidsResult?: true;
+  /** Gives an instance of this class, if a machine has made it with an allowed call, the time and the randomness of that machine. */
+  readonly bind?: (instance: object, original: unknown, machine: GlobalsSource) => void;
 }
 
 /** The advice for a function that a machine would have got. */
@@ -35,7 +40,14 @@ const inspection =
 const native = 'it reaches the real computer; use host.disk, host.send or host.call';
 const sharedLocks = 'all machines would share the lock; queue the work with promises';
 const keys = 'it uses real randomness; make the keys before the run';
-const withCallback: Forbidden = { instead: pool, when: (args) => typeof args.at(-1) === 'function' };
+const signatures = 'ECDSA, DSA and RSA-PSS use real randomness; sign with an Ed25519 key';
+const subtle = 'it finishes at an unpredictable real time; use the synchronous functions of node:crypto';
+const hasCallback = (args: readonly unknown[]): boolean => typeof args.at(-1) === 'function';
+const withCallback: Forbidden = { instead: pool, when: hasCallback };
+const undatedFile: Forbidden = {
+  instead: outsideTurn,
+  when: ([, , options]) => (options as { lastModified?: number } | undefined)?.lastModified === undefined,
+};
 const collected = 'garbage collection is not deterministic; use an ordinary reference';
 
 /** The forbidden globals, by their path from the global object. They are replaced while protocol code runs. */
@@ -69,18 +81,14 @@ export const globals: Readonly<Record<string, Forbidden>> = {
   'AbortSignal.timeout': { instead: outsideTurn },
   'Atomics.wait': { instead: timer },
   'Atomics.waitAsync': { instead: timer },
-  File: {
-    instead: outsideTurn,
-    when: ([, , options]) => (options as { lastModified?: number } | undefined)?.lastModified === undefined,
-  },
+  File: undatedFile,
+  'Event.prototype.timeStamp': { instead: outsideTurn },
   'URL.createObjectURL': { instead: 'its result is random; pass the Blob itself' },
   'navigator.hardwareConcurrency': { instead: machine },
   'Math.random': { instead: outsideTurn },
   'crypto.randomUUID': { instead: outsideTurn },
   'crypto.getRandomValues': { instead: outsideTurn },
-  'crypto.subtle': {
-    instead: 'it finishes at an unpredictable real time; use the synchronous functions of node:crypto',
-  },
+  'crypto.subtle': { instead: subtle },
   fetch: { instead: network },
   WebSocket: { instead: network },
   EventSource: { instead: network },
@@ -197,7 +205,9 @@ export const modules: Readonly<Record<string, ForbiddenModule>> = {
     instead: "use host.disk, or the database ':memory:'",
     only: ['Database', 'DatabaseSync', 'backup'],
     when: ([location]) => location !== ':memory:',
+    bind: bindDatabase,
   },
+  buffer: { ...undatedFile, only: ['File'], name: 'File' },
   os: { instead: machine },
   process: {
     instead: machine,
@@ -211,6 +221,10 @@ export const modules: Readonly<Record<string, ForbiddenModule>> = {
 const each = (owner: string, paths: string, forbidden: Forbidden): Record<string, Forbidden> =>
   Object.fromEntries(paths.split(' ').map((path) => [`${owner}.${path}`, forbidden]));
 
+const subtleMethods = Object.getOwnPropertyNames(webcrypto.subtle.constructor.prototype).filter(
+  (key) => key !== 'constructor',
+);
+
 /** Further functions of built-in modules, by their path from the module. They stay wrapped as long as guards are held. */
 export const members: Readonly<Record<string, Forbidden>> = {
   ...each('process', 'hrtime.bigint hrtime', { instead: now }),
@@ -220,7 +234,29 @@ export const members: Readonly<Record<string, Forbidden>> = {
   ...each('process.report', 'getReport writeReport', { instead: inspection }),
   ...each('process.finalization', 'register registerBeforeExit', { instead: collected }),
   'process.loadEnvFile': { instead: disk },
-  ...each('crypto', 'sign verify checkPrime decapsulate diffieHellman', withCallback),
+  'crypto.sign': {
+    instead: `${signatures}, and without a callback`,
+    when: (args) => hasCallback(args) || signsRandomly(args[2]),
+  },
+  'crypto.Sign.prototype.sign': {
+    instead: signatures,
+    when: ([key]) => signsRandomly(key),
+    name: 'Sign.sign',
+  },
+  // The object may have been imported or copied before the run.
+  ...Object.fromEntries(
+    subtleMethods.map((key) => [
+      `crypto.subtle.constructor.prototype.${key}`,
+      { instead: subtle, name: `crypto.subtle.${key}` },
+    ]),
+  ),
+  ...Object.fromEntries(
+    ['ECDH', 'DiffieHellman', 'DiffieHellmanGroup'].map((name) => [
+      `crypto.${name}.prototype.generateKeys`,
+      { instead: keys, name: `${name}.generateKeys` },
+    ]),
+  ),
+  ...each('crypto', 'verify checkPrime decapsulate diffieHellman', withCallback),
   ...each('crypto', 'ECDH DiffieHellman DiffieHellmanGroup publicEncrypt', { instead: keys }),
   ...each('crypto', 'createECDH createDiffieHellman createDiffieHellmanGroup getDiffieHellman', {
     instead: keys,

@@ -153,7 +153,7 @@ export function installWrappers(): () => void {
     });
     const restore = [
       swapAll([...swaps, ...further]),
-      swapAll(constructorSwaps([...swaps, ...further, ...[...wrappedModules.keys()].flatMap(modulePlaces)])),
+      swapAll(constructorSwaps([...[...wrappedModules.keys()].flatMap(modulePlaces), ...swaps, ...further])),
     ];
     syncBuiltinESMExports();
     uninstall = () => {
@@ -170,7 +170,7 @@ export function installWrappers(): () => void {
 /** For a function that only a `Platform` replaces. */
 const harmless: Forbidden = { instead: '', when: () => false };
 
-/** Keeps `new Date().constructor === Date` true. */
+/** Keeps `new Date().constructor === Date` true. If a class has two wrappers, the last one counts. */
 const constructorSwaps = (done: readonly Pick<Swap, 'owner' | 'key'>[]): Swap[] =>
   done.flatMap(({ owner, key }) => {
     const wrapper = /^[A-Z]/.test(key) ? (owner[key] as AnyFunction | undefined) : undefined;
@@ -234,11 +234,14 @@ export function isCalledByNode(): boolean {
   return /^node:internal\/(process|assert)\//.test(caller?.file ?? '');
 }
 
-/** The machine that takes the place of the real world in this call; undefined if there is none. */
-function machineFor(what: string): GlobalsSource | undefined {
+/** What the running process or machine has in place of the real world in this call; undefined if there is nothing. */
+function substituteFor(what: string): ((...args: never[]) => unknown) | undefined {
+  const ofProcess = running()?.substituteFor(what);
+  if (ofProcess !== undefined) return ofProcess;
   // Stack traces are slow, and Node needs no other of these functions for itself.
   if (!(what in machineGlobals) || (what === 'timers.setImmediate' && isCalledByNode())) return undefined;
-  return armed?.machineInTurn();
+  const machine = armed?.machineInTurn();
+  return machine && ((...args) => machineGlobals[what]!(machine, ...args));
 }
 
 const originals = new WeakMap<object, unknown>();
@@ -251,7 +254,7 @@ export const originalOf = <F>(wrapper: F): F =>
 function forbid<F extends AnyFunction>(
   original: F,
   what: string,
-  { instead, when, forbidsResult }: Forbidden,
+  { instead, when, forbidsResult, bind }: Forbidden,
 ): F {
   const wrapper = new Proxy(original, {
     apply(target, self, args) {
@@ -259,10 +262,8 @@ function forbid<F extends AnyFunction>(
       if (replacement !== undefined)
         return replacement({ args, real: (...given) => Reflect.apply(target, self, given) });
       if (armed !== undefined && (when === undefined || when(args, false))) {
-        const substitute = running()?.substituteFor(what);
+        const substitute = substituteFor(what);
         if (substitute !== undefined) return Reflect.apply(substitute, self, args);
-        const machine = machineFor(what);
-        if (machine !== undefined) return machineGlobals[what]!(machine, ...(args as never[]));
         const error = caught(what, instead);
         if (error !== undefined) throw error;
       }
@@ -274,19 +275,15 @@ function forbid<F extends AnyFunction>(
       const real = (...given: unknown[]) => Reflect.construct(target, given, newTarget);
       if (replacement !== undefined) return replacement({ args, real }) as object;
       if (armed !== undefined && (when === undefined || when(args, true))) {
-        const substitute = running()?.substituteFor(`new ${what}`);
-        if (substitute !== undefined) return Reflect.apply(substitute, undefined, args) as object;
-        const machine = machineFor(`new ${what}`);
-        if (machine !== undefined)
-          return Reflect.construct(
-            target,
-            machineGlobals[`new ${what}`]!(machine, ...(args as never[])) as unknown[],
-            newTarget,
-          );
+        const substitute = substituteFor(`new ${what}`);
+        if (substitute !== undefined) return real(...(substitute(...(args as never[])) as unknown[]));
         const error = caught(`new ${what}`, instead);
         if (error !== undefined) throw error;
       }
-      return Reflect.construct(target, args, newTarget);
+      const made = Reflect.construct(target, args, newTarget);
+      const machine = bind && armed?.machineInTurn();
+      if (machine !== undefined) bind!(made, target, machine);
+      return made;
     },
   });
   originals.set(wrapper, original);
@@ -352,7 +349,9 @@ function forbiddenProperty(
       if (typeof value === 'function') return forbid(value, path.replace('.prototype.', '().'), forbidden);
       const replacement = armed?.platform?.replacementFor(path);
       if (replacement !== undefined) return replacement({ args: [this], real: () => value });
-      const error = forbidden === harmless ? undefined : caught(path, forbidden.instead);
+      const substitute = armed && substituteFor(path);
+      if (substitute !== undefined) return substitute(this as never);
+      const error = caught(path, forbidden.instead);
       if (error !== undefined) throw error;
       return value;
     },
@@ -386,7 +385,7 @@ export function findDescriptor(owner: object, key: string, end?: object): Proper
 
 /** Replaces all properties, and returns a function that restores them. */
 function swapAll(all: readonly Swap[]): () => void {
-  const undo = all.map(swap);
+  const undo = all.map(swap).reverse();
   return () => {
     for (const step of undo) step();
   };

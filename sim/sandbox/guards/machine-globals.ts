@@ -170,6 +170,20 @@ function randomUUID(source: GlobalsSource): string {
   return bytes.toString('hex').replace(/^(.{8})(.{4})(.{4})(.{4})/, '$1-$2-$3-$4-');
 }
 
+/** Version 7 (RFC 9562, §5.7): the time in milliseconds, and then random bits. */
+function randomUUIDv7(source: GlobalsSource): string {
+  const time = Math.max(0, Math.floor(source.clock.now())).toString(16).padStart(12, '0');
+  return `${time.slice(0, 8)}-${time.slice(8)}-7${randomUUID(source).slice(15)}`;
+}
+
+const stamps = new WeakMap<object, number>();
+
+/** An `Event` reads the real clock when it is created. It shows the time at which it was first asked instead. */
+export function timeStampOf({ clock }: { readonly clock: { elapsed(): number } }, event: object): number {
+  if (!stamps.has(event)) stamps.set(event, clock.elapsed());
+  return stamps.get(event)!;
+}
+
 type MachineGlobal = (source: GlobalsSource, ...args: never[]) => unknown;
 
 const timers: Readonly<Record<string, MachineGlobal>> = {
@@ -183,7 +197,7 @@ const timers: Readonly<Record<string, MachineGlobal>> = {
   clearImmediate: clear,
 };
 
-/** By their names in `forbidden.ts`. For a constructor, the function returns the arguments to call the real one with. */
+/** By their names in `forbidden.ts`. For a constructor, the function returns the arguments to call the real one with. For a getter, it gets the object. */
 export const machineGlobals: Readonly<Record<string, MachineGlobal>> = {
   ...timers,
   ...Object.fromEntries(Object.entries(timers).map(([name, timer]) => [`timers.${name}`, timer])),
@@ -200,6 +214,7 @@ export const machineGlobals: Readonly<Record<string, MachineGlobal>> = {
     name,
     { ...options, lastModified: Math.floor(clock.now()) },
   ],
+  'Event.prototype.timeStamp': timeStampOf,
   'Date.now': ({ clock }) => Math.floor(clock.now()),
   'performance.now': ({ clock }) => clock.elapsed(),
   'Math.random': (source) => ((source.word() >>> 5) * 2 ** 26 + (source.word() >>> 6)) / 2 ** 53,
@@ -207,4 +222,5 @@ export const machineGlobals: Readonly<Record<string, MachineGlobal>> = {
   'crypto.randomFillSync': randomFillSync,
   'crypto.randomBytes': randomBytes,
   'crypto.randomUUID': randomUUID,
+  'crypto.randomUUIDv7': randomUUIDv7,
 };

@@ -22,16 +22,9 @@ export function platformPlaces(): [owner: object, key: string, what: string][] {
   const require = createRequire(import.meta.url);
   const places = (name: string, owner: object, keys: readonly string[]) =>
     keys.map((key): [object, string, string] => [owner, key, `${name}${key}`]);
-  const methodsOf = (name: string, object: object) => {
-    const owner = Object.getPrototypeOf(object);
-    const keys = Object.getOwnPropertyNames(owner).filter((key) => key !== 'constructor');
-    return places(name, owner, keys);
-  };
   const crypto = require('node:crypto');
   return [
-    ...places('crypto.', crypto, ['createSign']),
-    ...places('Event.', Event.prototype, ['timeStamp']),
-    ...methodsOf('crypto.subtle.', crypto.subtle),
+    ...places('crypto.', crypto, ['createSign', 'Sign']),
     // The promise forms of `exec` and `execFile` do not go through their wrappers.
     ...places('child_process.', require('node:child_process').ChildProcess.prototype, ['spawn']),
   ];

@@ -8,7 +8,7 @@ export interface RunningThread {
   rejected(reason: unknown, promise: unknown): void;
   /** A promise that was passed to `rejected` has got a handler. */
   handled(promise: unknown): void;
-  /** What replaces a guarded function, by its name in `forbidden.ts`; undefined if it stays forbidden. */
+  /** What replaces a guarded function, with the names and rules of `machineGlobals`; undefined if it stays forbidden. */
   substituteFor(name: string): ((...args: never[]) => unknown) | undefined;
   /** The environment variables of a program. */
   env?(): Readonly<Record<string, string | undefined>>;

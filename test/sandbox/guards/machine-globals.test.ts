@@ -1,4 +1,5 @@
 /** Inside a protocol, the global timers, clocks and random numbers are those of the machine. */
+import { generateKeyPairSync, type KeyObject } from 'node:crypto';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -171,6 +172,7 @@ test.each([
     'setTimeout',
     'host.expose(() => ({ timer: since() > 0 && !setTimeout(() => {}) })); setTimeout(() => {}, 50);',
   ],
+  ['Event.prototype.timeStamp', "host.expose(() => ({ at: new Event('a').timeStamp }));"],
   ['clearTimeout', 'const timer = setTimeout(() => {}); host.expose(() => ({ none: clearTimeout(timer) }));'],
 ])('a view cannot use %s, whether or not the run is recorded', async (what, server) => {
   expect((await run(server)).refused).toMatchObject({ what, instead: expect.stringContaining('views') });
@@ -184,7 +186,52 @@ test('the scheduler and files use the clock of the machine', async () => {
   expect(said).toEqual([300, true]);
 });
 
+test('UUIDv7, events, imported files and SQLite follow the machine and the seed', async () => {
+  const top = `import { File } from 'node:buffer';
+    import { randomUUIDv7 } from 'node:crypto';
+    import { DatabaseSync } from 'node:sqlite';
+    const database = new DatabaseSync(':memory:');
+    const select = (expression) => database.prepare('select ' + expression + ' as value').get().value;`;
+  const server = `await host.clock.sleep(300);
+    const id = randomUUIDv7();
+    const times = [parseInt(id.replace('-', '').slice(0, 12), 16), new File([], 'a').lastModified];
+    times.push(Date.parse(select("strftime('%FT%H:%M:%fZ')")));
+    say([...times.map((time) => time - Date.now()), new Event('a').timeStamp - performance.now()]);
+    say(id);
+    say(select('hex(randomblob(8))'));`;
+  const { said } = await run(server, { top });
+  expect(said[0]).toEqual([0, 0, 0, 0]);
+  expect((await run(server, { top })).said).toEqual(said);
+  expect(said).not.toContain((await run(server, { top, seed: '2' })).said[2]);
+});
+
+const keyOf = ({ privateKey }: { privateKey: KeyObject }) =>
+  JSON.stringify(privateKey.export({ type: 'pkcs8', format: 'pem' }));
+const signing = `import { constants, createPrivateKey, createSign, sign } from 'node:crypto';
+  const data = Buffer.of(1);
+  const ec = ${keyOf(generateKeyPairSync('ec', { namedCurve: 'P-256' }))};
+  const rsa = ${keyOf(generateKeyPairSync('rsa', { modulusLength: 1024 }))};
+  const ed = ${keyOf(generateKeyPairSync('ed25519'))};`;
+
+test('signatures that need no random numbers are allowed', async () => {
+  const server = "say([sign(null, data, ed).length, createSign('sha256').update(data).sign(rsa).length]);";
+  expect((await run(server, { top: signing })).said).toEqual([[64, 128]]);
+});
+
 test.each([
+  ['crypto.sign', signing, "sign('sha256', data, { key: createPrivateKey(ec) })"],
+  ['crypto.sign', signing, "sign('sha256', data, { key: rsa, padding: constants.RSA_PKCS1_PSS_PADDING })"],
+  ['Sign.sign', signing, "createSign('sha256').update(data).sign(ec)"],
+  [
+    'crypto.subtle.generateKey',
+    "import { subtle } from 'node:crypto';",
+    "subtle.generateKey('Ed25519', true, ['sign'])",
+  ],
+  [
+    'ECDH.generateKeys',
+    "import { ECDH } from 'node:crypto'; const early = new ECDH('prime256v1');",
+    'early.generateKeys()',
+  ],
   ['util.debounce', '', 'debounce(() => {}, 1)'],
   ['util.throttle()', 'const early = throttle(() => {}, 1, 1);', 'early()'],
   ['navigator.locks.request', '', "navigator.locks.request('a', () => {})"],

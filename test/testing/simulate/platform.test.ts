@@ -1,5 +1,6 @@
 /** What libraries expect of Node works on a machine, in virtual time. Everything else is refused by its name. */
 import { AsyncLocalStorage } from 'node:async_hooks';
+import buffer from 'node:buffer';
 import childProcess from 'node:child_process';
 import nodeCrypto from 'node:crypto';
 import { EventEmitter, once } from 'node:events';
@@ -49,6 +50,7 @@ test.each<[string, () => unknown, unknown]>([
     60_000,
   ],
   ['the time stamps of events', () => passedOn(() => new Event('a').timeStamp), 60_000],
+  ['the File of node:buffer', () => passedOn(() => new buffer.File([], 'a').lastModified), 60_000],
   ["SQLite's clock", () => passedOn(() => 1000 * Number(inSqlite('unixepoch()'))), 60_000],
   ['performance.now', () => passedOn(() => performance.now()), 60_000],
   ['process.hrtime', () => passedOn(() => Number(process.hrtime.bigint()) / 1e6), 60_000],
@@ -170,7 +172,9 @@ test.each<[string, () => unknown, unknown]>([
 
 test('the seed decides all random numbers', async () => {
   const drawn = new Set<string>();
+  const { privateKey } = nodeCrypto.generateKeyPairSync('ec', { namedCurve: 'P-256' });
   const draw = () => [
+    new (nodeCrypto as Untyped).Sign('sha256').update('a').sign(privateKey, 'hex'),
     Math.random(),
     crypto.randomUUID(),
     nodeCrypto.randomBytes(4).toString('hex'),

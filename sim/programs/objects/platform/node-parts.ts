@@ -67,7 +67,7 @@ export function fromNodeParts(what: string): ((call: WrappedCall) => unknown) | 
 }
 
 /** Node keeps random bytes for these in its modules, where they would outlive a run. */
-const withEntropy = ['getRandomValues', 'randomFillSync', 'randomBytes', 'randomUUID'].map(
+const withEntropy = ['getRandomValues', 'randomFillSync', 'randomBytes', 'randomUUID', 'randomUUIDv7'].map(
   (name): [string, Replacements[string]] => [
     `crypto.${name}`,
     ({ args }, { entropy }) => machineGlobals[`crypto.${name}`]!(entropy, ...(args as never[])),
@@ -84,13 +84,6 @@ const randomInt: Replacements[string] = ({ args, real }, machine) => {
   return callback === undefined ? value : later(machine, () => callback(undefined, value));
 };
 
-/** Version 7 (RFC 9562, §5.7): the time in milliseconds, and then random bits. */
-const randomUUIDv7: Replacements[string] = (_, { globals, entropy }) => {
-  const time = Math.max(0, Math.floor(globals.clock.now())).toString(16).padStart(12, '0');
-  const random = String(machineGlobals['crypto.randomUUID']!(entropy));
-  return `${time.slice(0, 8)}-${time.slice(8)}-7${random.slice(15)}`;
-};
-
 const heapBytes = 64 * 2 ** 20;
 const idleProcessor = () => ({ user: 0, system: 0 });
 const idleLoop = () => ({ idle: 0, active: 0, utilization: 0 });
@@ -98,7 +91,6 @@ const idleLoop = () => ({ idle: 0, active: 0, utilization: 0 });
 export const nodeParts: Replacements = {
   ...Object.fromEntries(withEntropy),
   'crypto.randomInt': randomInt,
-  'crypto.randomUUIDv7': randomUUIDv7,
   // Its methods are replaced, because libraries keep the object itself while they load.
   'crypto.subtle': ({ real }) => real(),
   // Libraries for metrics read these. Real figures would differ from run to run.

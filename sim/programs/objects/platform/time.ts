@@ -63,16 +63,7 @@ const temporal = [
 const formatting: Replacements[string] = ({ args: [date], real }, { globals }) =>
   real(date ?? globals.clock.now());
 
-const stamps = new WeakMap<object, number>();
-
-/** An `Event` reads the real clock when it is created. As in a program, it shows the time at which it was first asked instead. */
-const timeStamp: Replacements[string] = ({ args: [event] }, { globals }) => {
-  if (!stamps.has(event)) stamps.set(event, globals.clock.elapsed());
-  return stamps.get(event);
-};
-
 export const time: Replacements = {
-  'Event.timeStamp': timeStamp,
   ...Object.fromEntries([...timers, ...temporal]),
   'timers.promises.setInterval': ({ args: [ms, value, options] }, machine) =>
     everyInterval(machine, ms, value, options),

@@ -2,12 +2,12 @@
 import { createRequire } from 'node:module';
 import { arch, platform } from 'node:process';
 import { unguarded } from '../../../sandbox/guards/guards.ts';
+import type { NativeConnection } from '../../../sandbox/guards/sqlite/native.ts';
 import { unsupported } from '../../../sandbox/guards/unsupported.ts';
 import type { Untyped } from '../../../sandbox/modules/node-internals.ts';
 import type { SocketProcess } from '../net/system.ts';
 import { SqliteConnection } from './connection.ts';
 import { databaseAt, impossibleFile } from './database.ts';
-import type { NativeConnection } from './native.ts';
 import { refuseInSqlite } from './sql.ts';
 
 /** The real addon knows only one class of errors at a time, but each process has its own. This records which one is installed. */

@@ -4,7 +4,7 @@
  */
 import type { SqliteDatabases } from '../../../engine/world/programs/sqlite-databases.ts';
 import type { Change, Store } from '../../../engine/world/programs/store.ts';
-import type { NativeConnection } from './native.ts';
+import type { NativeConnection } from '../../../sandbox/guards/sqlite/native.ts';
 import { changesSchema } from './read-write-set.ts';
 import { noteFunction, quoted, SavedTable } from './saved-table.ts';
 import type { SqlStatement } from './sql.ts';

@@ -1,9 +1,10 @@
 /** A program's connection to the real SQLite. The objects of better-sqlite3 and `node:sqlite` have the same methods where it matters here. */
+
+import { type NativeConnection, override } from '../../../sandbox/guards/sqlite/native.ts';
 import { unsupported } from '../../../sandbox/guards/unsupported.ts';
 import type { Untyped } from '../../../sandbox/modules/node-internals.ts';
 import type { SocketProcess } from '../net/system.ts';
 import type { OpenConnection, PrivateDatabase } from './database.ts';
-import { type NativeConnection, override } from './native.ts';
 import { type Execution, questionOf, SqliteReporter } from './reporter.ts';
 import { refuseInSqlite, refuseRealFiles, type SqlStatement, splitSql } from './sql.ts';
 

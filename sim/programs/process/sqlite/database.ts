@@ -9,12 +9,13 @@ import { join, posix } from 'node:path';
 import type { SqliteDatabase } from '../../../engine/world/programs/sqlite-databases.ts';
 import { createTemporaryFolder } from '../../../platform/temporary-folder.ts';
 import { unguarded } from '../../../sandbox/guards/guards.ts';
+import { overrideFunctions } from '../../../sandbox/guards/sqlite/functions.ts';
+import type { NativeConnection, OpenNative } from '../../../sandbox/guards/sqlite/native.ts';
+import { unsupported } from '../../../sandbox/guards/unsupported.ts';
 import { foldersFrom } from '../../../sandbox/modules/resolver.ts';
 import { sourcesOf } from '../crypto/randomness.ts';
 import type { SocketProcess } from '../net/system.ts';
 import { SqliteStore, type TrackedDatabase } from './changes.ts';
-import { overrideFunctions } from './functions.ts';
-import type { NativeConnection, OpenNative } from './native.ts';
 import { splitSql } from './sql.ts';
 
 type Fs = typeof import('node:fs');
@@ -71,7 +72,10 @@ export class PrivateDatabase implements SqliteDatabase, TrackedDatabase {
     overrideFunctions(native, {
       nowMs: () => host.clock.now() + loop.aheadMs,
       randomBytes: (length) => random.stream().bytes(length),
-      timeZone: () => library.process.env.TZ,
+      onLocalTime() {
+        if (!/^(Etc\/)?UTC$/.test(library.process.env.TZ || 'UTC'))
+          unsupported('a time zone other than UTC in SQLite', 'leave TZ out of the environment');
+      },
       original: () => {
         this.#original ??= this.#open(':memory:');
         return this.#original;

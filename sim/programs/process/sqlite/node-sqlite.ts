@@ -1,10 +1,17 @@
-import type { Untyped } from '../../../sandbox/modules/node-internals.ts';
+import { unguarded } from '../../../sandbox/guards/guards.ts';
+import { override } from '../../../sandbox/guards/sqlite/native.ts';
+import { nativeOf } from '../../../sandbox/guards/sqlite/node-native.ts';
+import { nodeInternals, type Untyped } from '../../../sandbox/modules/node-internals.ts';
 import type { SocketProcess } from '../net/system.ts';
 import { SqliteConnection } from './connection.ts';
 import { databaseAt, impossibleFile } from './database.ts';
-import { override } from './native.ts';
-import { nativeOf, openNative, real, realClass } from './node-native.ts';
 import { refuseInSqlite } from './sql.ts';
+
+/** The binding has all that the module has, and no guard wraps it. */
+const real = (): Untyped => unguarded(() => nodeInternals().binding('sqlite'));
+export const realClass = (): Untyped => real().Database ?? real().DatabaseSync;
+
+const openNative = (file: string) => nativeOf(new (realClass())(file), realClass());
 
 /** Reads a path or a URI (https://sqlite.org/uri.html). */
 function parseLocation(location: string): { readonly name: string; readonly mode?: string | null } {
@@ -37,7 +44,7 @@ function openFor(system: SocketProcess, location: Untyped, options: Untyped = {}
     // Each opening is another connection.
     for (const method of ['exec', 'prepare', 'close']) delete handle[method];
     const busyTimeoutMs = options.timeout ?? 0;
-    new SqliteConnection(system, database!, nativeOf(handle), { busyTimeoutMs }).intercept(handle);
+    new SqliteConnection(system, database!, nativeOf(handle, Real), { busyTimeoutMs }).intercept(handle);
   };
   override(handle, 'open', (reopen) => {
     reopen();

@@ -1,6 +1,6 @@
 /** The tables that a statement uses, from its bytecode (https://sqlite.org/opcode.html). That covers views, triggers and foreign keys. */
 import type { SqlSyntax } from '../../../engine/world/programs/accesses.ts';
-import type { NativeConnection } from './native.ts';
+import type { NativeConnection } from '../../../sandbox/guards/sqlite/native.ts';
 import type { SqlStatement } from './sql.ts';
 
 /** `*` stands for any table. */

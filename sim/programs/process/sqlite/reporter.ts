@@ -3,10 +3,10 @@
 import { isPrimitive } from '../../../check/plain.ts';
 import type { NamedValue } from '../../../engine/world/events.ts';
 import type { Access, StatementReadWriteSet } from '../../../engine/world/programs/accesses.ts';
+import type { NativeConnection } from '../../../sandbox/guards/sqlite/native.ts';
 import type { Untyped } from '../../../sandbox/modules/node-internals.ts';
 import type { SocketProcess } from '../net/system.ts';
 import type { PrivateDatabase } from './database.ts';
-import type { NativeConnection } from './native.ts';
 import { changesSchema, syntaxOf, tablesUsedBy } from './read-write-set.ts';
 import type { SqlStatement } from './sql.ts';
 

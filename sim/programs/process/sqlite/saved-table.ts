@@ -1,6 +1,6 @@
 /** The saved rows of one table of SQLite, and how the present ones differ from them. */
 import type { RowVersion } from '../../../engine/world/programs/store.ts';
-import type { NativeConnection } from './native.ts';
+import type { NativeConnection } from '../../../sandbox/guards/sqlite/native.ts';
 
 type Row = RowVersion['row'];
 

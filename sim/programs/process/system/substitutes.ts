@@ -1,12 +1,9 @@
 /** What Node's shared modules get instead of a guarded function while a simulated thread runs: `console.time` calls `process.hrtime`. */
-import { originalOf } from '../../../sandbox/guards/guards.ts';
+import { timeStampOf } from '../../../sandbox/guards/machine-globals.ts';
 import { type RunningThread, running } from '../../../sandbox/guards/running.ts';
 import { unsupported } from '../../../sandbox/guards/unsupported.ts';
 import { nodeInternals, type Untyped } from '../../../sandbox/modules/node-internals.ts';
 import type { EventLoop } from '../loop/event-loop.ts';
-
-// Captured at load, because guards replace it during a run.
-const RealDate = originalOf(Date);
 
 type Forwarder = (process: Untyped, loop: EventLoop) => (...args: never[]) => unknown;
 
@@ -19,7 +16,8 @@ const forwarders: Readonly<Record<string, Forwarder>> = {
     ),
   ),
   'Date.now': (_, loop) => () => Math.floor(loop.clock.now()),
-  'new Date': (_, loop) => () => new RealDate(loop.clock.now()),
+  'new Date': (_, loop) => () => [loop.clock.now()],
+  'Event.prototype.timeStamp': (_, loop) => timeStampOf.bind(undefined, loop),
   'performance.now': (_, loop) => () => loop.clock.elapsed(),
   'process.hrtime': (process) => process.hrtime,
   'process.hrtime.bigint': (process) => process.hrtime.bigint,
@@ -40,7 +38,6 @@ export function createSubstitutes(process: Untyped, loop: EventLoop): RunningThr
   if (!isDiverting) {
     isDiverting = true;
     divertImmediates();
-    divertTimeStamps();
   }
   return (name) => forwarders[name]?.(process, loop);
 }
@@ -62,18 +59,4 @@ function divertImmediates(): void {
     immediateInfo[immediateInfoFields.kCount] -= 1;
     simulated(immediate._onImmediate, ...(immediate._argv ?? []));
   };
-}
-
-/** An `Event` reads the real clock when it is created. In a thread, it shows the time at which it was first asked instead. */
-function divertTimeStamps(): void {
-  const { get: real } = Object.getOwnPropertyDescriptor(Event.prototype, 'timeStamp')!;
-  const stamps = new WeakMap<Event, unknown>();
-  Object.defineProperty(Event.prototype, 'timeStamp', {
-    get(this: Event) {
-      const realStamp = real!.call(this);
-      const now = running()?.substituteFor('performance.now');
-      if (now !== undefined && !stamps.has(this)) stamps.set(this, now());
-      return stamps.get(this) ?? realStamp;
-    },
-  });
 }

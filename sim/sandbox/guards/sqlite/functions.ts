@@ -1,11 +1,11 @@
 /** Replaces the functions of SQLite that read the real clock or real randomness. A connection may override built-in functions. */
-import { unsupported } from '../../../sandbox/guards/unsupported.ts';
 import type { NativeConnection } from './native.ts';
 
 export interface SqlEnvironment {
   nowMs(): number;
   randomBytes(length: number): Buffer;
-  timeZone(): string | undefined;
+  /** Called when a statement converts to or from local time, which is taken to be UTC. It may throw. */
+  onLocalTime?(): void;
   /** A connection whose functions are still the built-in ones. */
   original(): NativeConnection;
 }
@@ -13,7 +13,7 @@ export interface SqlEnvironment {
 const is = (pattern: RegExp, value: unknown): boolean => typeof value === 'string' && pattern.test(value);
 
 export function overrideFunctions(native: NativeConnection, environment: SqlEnvironment): void {
-  const { nowMs, randomBytes, timeZone, original } = environment;
+  const { nowMs, randomBytes, onLocalTime, original } = environment;
   const pinned = (time: unknown) => (is(/^now$/i, time) ? new Date(nowMs()).toISOString() : time);
   const builtin = (name: string, values: readonly unknown[]) =>
     original().rows(`select ${name}(${values.map(() => '?')}) as value`, values)[0]!.value;
@@ -22,8 +22,7 @@ export function overrideFunctions(native: NativeConnection, environment: SqlEnvi
     if (is(/^subsec(ond)?$/i, time)) return withTime(['now', time, ...modifiers]);
     // SQLite would convert with the time zone of the real machine.
     const kept = modifiers.filter((modifier) => !is(/^(localtime|utc)$/i, modifier));
-    if (kept.length < modifiers.length && !/^(Etc\/)?UTC$/.test(timeZone() || 'UTC'))
-      unsupported('a time zone other than UTC in SQLite', 'leave TZ out of the environment');
+    if (kept.length < modifiers.length) onLocalTime?.();
     return [pinned(time), ...kept];
   }
 

@@ -1,14 +1,9 @@
 /** Real connections of `node:sqlite`. */
-import { unguarded } from '../../../sandbox/guards/guards.ts';
-import { nodeInternals, type Untyped } from '../../../sandbox/modules/node-internals.ts';
-import type { NativeConnection } from './native.ts';
+import type { Native, NativeConnection } from './native.ts';
 
-/** The binding has all that the module has, and no guard wraps it. */
-export const real = (): Untyped => unguarded(() => nodeInternals().binding('sqlite'));
-export const realClass = (): Untyped => real().Database ?? real().DatabaseSync;
-
-export function nativeOf(handle: Untyped): NativeConnection {
-  const { prepare, exec, close } = realClass().prototype;
+/** @param Database the class without guards. Its methods are used, since those of `handle` may have been replaced */
+export function nativeOf(handle: Native, Database: Native): NativeConnection {
+  const { prepare, exec, close } = Database.prototype;
   return {
     get isInTransaction() {
       return handle.isOpen && handle.isTransaction;
@@ -26,5 +21,3 @@ export function nativeOf(handle: Untyped): NativeConnection {
     close: () => handle.isOpen && close.call(handle),
   };
 }
-
-export const openNative = (file: string) => nativeOf(new (realClass())(file));
