@@ -337,9 +337,16 @@ if (isRelease)
 
     test('in jest, which has its own globals, runs are the same, and guards and failures work', async () => {
       const source = `
+      import { randomUUID } from 'node:crypto';
       import { loadScenario, sweep } from 'skerry';
       import { simulate } from 'skerry/sim';
+      import { setTimeout as sleep } from 'node:timers/promises';
 
+      test('named imports, before and after that of skerry', async () => {
+        const ids = new Set();
+        await simulate({ faults: [], seeds: 1 }, () => sleep(500).then(() => void ids.add(randomUUID())));
+        expect(ids.size).toBe(1);
+      });
       const running = (task) => ({
         name: 'bad', about: '', guarantee: '', options: {}, clients: {},
         roles: { node: { prefix: 'n', count: 1, program: () => (host) => void host.clock.after(5, task) } },

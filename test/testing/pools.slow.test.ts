@@ -29,7 +29,7 @@ const pools =
 test.each(pools)('--pool %s', async (pool) => {
   const file = 'test/testing/fixtures/pool.test.ts';
   const text = await vitest('--pool', pool, '--config', 'test/testing/fixtures/vitest.config.ts', file);
-  expect(text).toMatch(/Tests {2}4 failed \| 9 passed/);
+  expect(text).toMatch(/Tests {2}4 failed \| 10 passed/);
   expect(text).toMatch(/ended before simulate has.*ended before assertHolds has/s);
   expect(text).toMatch(/the test cannot use fetch, in .*pool\.test\.ts:\d+/);
 });

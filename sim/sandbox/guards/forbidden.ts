@@ -44,6 +44,8 @@ const signatures = 'ECDSA, DSA and RSA-PSS use real randomness; sign with an Ed2
 const subtle = 'it finishes at an unpredictable real time; use the synchronous functions of node:crypto';
 const hasCallback = (args: readonly unknown[]): boolean => typeof args.at(-1) === 'function';
 const withCallback: Forbidden = { instead: pool, when: hasCallback };
+/** For a function that only a `Platform` replaces. */
+export const harmless: Forbidden = { instead: '', when: () => false };
 const undatedFile: Forbidden = {
   instead: outsideTurn,
   when: ([, , options]) => (options as { lastModified?: number } | undefined)?.lastModified === undefined,
@@ -200,7 +202,6 @@ export const modules: Readonly<Record<string, ForbiddenModule>> = {
   repl: { instead: native, only: ['start', 'REPLServer'], isOnDemand: true },
   ffi: { instead: native, isOnDemand: true },
   wasi: { instead: native, isOnDemand: true },
-  // Node never updates the named imports of this module, so it has to be wrapped before they are made.
   sqlite: {
     instead: "use host.disk, or the database ':memory:'",
     only: ['Database', 'DatabaseSync', 'backup'],
@@ -238,6 +239,8 @@ export const members: Readonly<Record<string, Forbidden>> = {
     instead: `${signatures}, and without a callback`,
     when: (args) => hasCallback(args) || signsRandomly(args[2]),
   },
+  // Objects get others in their place, which sign with the random numbers of a machine.
+  ...each('crypto', 'createSign Sign', harmless),
   'crypto.Sign.prototype.sign': {
     instead: signatures,
     when: ([key]) => signsRandomly(key),

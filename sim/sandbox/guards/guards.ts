@@ -5,13 +5,14 @@
  * Invariants
  * 1. Nothing is guarded outside a quantum: globals are restored (but see `keepWrappers` and `installWrappers`), and wrappers pass calls through.
  * 2. A wrapper reports to `armed`, the guard of the current quantum. It is never set after `off`.
- * 3. Afterwards everything is as it was before, including fake timers of a test.
+ * 3. Afterwards everything is as it was before, including fake timers of a test. Only modules with fixed imports keep their wrappers.
  */
 
 import { createRequire, syncBuiltinESMExports } from 'node:module';
-import { allowed, type Forbidden, globals, members, modules, outsideTurn } from './forbidden.ts';
+import { allowed, type Forbidden, globals, harmless, members, modules, outsideTurn } from './forbidden.ts';
 import { type GlobalsSource, machineGlobals } from './machine-globals.ts';
-import { mainProcess } from './main-realm.ts';
+import { isMainRealm, mainGlobal, mainProcess } from './main-realm.ts';
+import { hasFixedImports, updateFixedImports } from './named-imports.ts';
 import {
   framesOf,
   isOwnFrame,
@@ -167,9 +168,6 @@ export function installWrappers(): () => void {
   };
 }
 
-/** For a function that only a `Platform` replaces. */
-const harmless: Forbidden = { instead: '', when: () => false };
-
 /** Keeps `new Date().constructor === Date` true. If a class has two wrappers, the last one counts. */
 const constructorSwaps = (done: readonly Pick<Swap, 'owner' | 'key'>[]): Swap[] =>
   done.flatMap(({ owner, key }) => {
@@ -300,11 +298,14 @@ interface Swap {
 
 function prepareSwaps(): Swap[] {
   const prepared: Swap[] = [];
-  for (const [path, forbidden] of Object.entries(globals)) {
-    const place = placeOf(path);
+  const paths = Object.keys(globals).map((path): [string, object] => [path, globalThis]);
+  // Node's `FormData` makes its files with the class of the main realm.
+  if (!isMainRealm) paths.unshift(['File', mainGlobal]);
+  for (const [path, root] of paths) {
+    const place = placeOf(path, root);
     const current = place && loadedDescriptor(place.owner, place.key);
     if (place === undefined || current === undefined) continue;
-    prepared.push({ ...place, guarded: forbiddenProperty(current, path, forbidden) });
+    prepared.push({ ...place, guarded: forbiddenProperty(current, path, globals[path]!) });
   }
   for (const path of allowed) {
     const place = placeOf(path);
@@ -370,7 +371,7 @@ function placeOf(path: string, root: unknown = globalThis): { owner: Owner; key:
 
 /** Some globals begin as getters, which replace themselves when they are first read, and would then replace a wrapper. */
 function loadedDescriptor(owner: object, key: string): PropertyDescriptor | undefined {
-  if (owner === globalThis) Reflect.get(owner, key);
+  if (owner === globalThis || owner === mainGlobal) Reflect.get(owner, key);
   return findDescriptor(owner, key);
 }
 
@@ -434,9 +435,11 @@ function modulePlaces(name: string): ModulePlace[] {
 /** Wraps the functions of those of Node's modules that are not wrapped yet. */
 function wrapModules(): void {
   const loaded: readonly string[] = Reflect.get(mainProcess, 'moduleLoadList');
-  const isDue = (name: string) => !modules[name]!.isOnDemand || loaded.includes(`NativeModule ${name}`);
+  const isLoaded = (name: string) => name === 'process' || loaded.includes(`NativeModule ${name}`);
+  const isDue = (name: string) => !modules[name]!.isOnDemand || isLoaded(name);
   const due = Object.keys(modules).filter((name) => !wrappedModules.has(name) && isDue(name));
   if (due.length === 0) return;
+  const stale = due.filter((name) => hasFixedImports(name) && isLoaded(name));
   for (const name of due) {
     const undo = modulePlaces(name).map(wrap).reverse();
     wrappedModules.set(name, () => {
@@ -444,11 +447,19 @@ function wrapModules(): void {
     });
   }
   syncBuiltinESMExports();
+  unguarded(() => updateFixedImports(stale, isWrapperOf));
 }
 
+const isWrapperOf = (wrapper: unknown, value: unknown): boolean =>
+  wrapper !== value && originalOf(wrapper) === value;
+
+/** A module with fixed imports stays wrapped, because an import between two runs would keep the real functions. */
 function restoreModules(): void {
-  for (const restore of [...wrappedModules.values()].reverse()) restore();
-  wrappedModules.clear();
+  for (const [name, restore] of [...wrappedModules].reverse()) {
+    if (hasFixedImports(name)) continue;
+    restore();
+    wrappedModules.delete(name);
+  }
   syncBuiltinESMExports();
 }
 

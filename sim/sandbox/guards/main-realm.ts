@@ -7,4 +7,5 @@ const outdated = outdatedNode();
 if (outdated !== undefined) throw new Error(outdated);
 
 export const mainGlobal: typeof globalThis = runInThisContext('globalThis');
+export const isMainRealm = mainGlobal === globalThis;
 export const mainProcess: NodeJS.Process = mainGlobal.process;

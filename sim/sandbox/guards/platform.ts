@@ -20,12 +20,6 @@ export interface Platform {
 /** The functions that protocols may use, or cannot reach, but that a platform replaces: each with its owner, its key and its name. */
 export function platformPlaces(): [owner: object, key: string, what: string][] {
   const require = createRequire(import.meta.url);
-  const places = (name: string, owner: object, keys: readonly string[]) =>
-    keys.map((key): [object, string, string] => [owner, key, `${name}${key}`]);
-  const crypto = require('node:crypto');
-  return [
-    ...places('crypto.', crypto, ['createSign', 'Sign']),
-    // The promise forms of `exec` and `execFile` do not go through their wrappers.
-    ...places('child_process.', require('node:child_process').ChildProcess.prototype, ['spawn']),
-  ];
+  // The promise forms of `exec` and `execFile` do not go through their wrappers.
+  return [[require('node:child_process').ChildProcess.prototype, 'spawn', 'child_process.spawn']];
 }

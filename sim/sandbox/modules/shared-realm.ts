@@ -6,21 +6,18 @@ import { createRequire } from 'node:module';
 import { pathToFileURL } from 'node:url';
 import { realPaths } from '../../platform/paths.ts';
 import { createConsole } from '../guards/console.ts';
-import { mainGlobal } from '../guards/main-realm.ts';
+import { isMainRealm } from '../guards/main-realm.ts';
 import type { ModuleEnvironment } from './environment.ts';
 import type { Compiled } from './sources.ts';
 
 const require = createRequire(import.meta.url);
 const functions = new WeakMap<Compiled, ReturnType<ModuleEnvironment['evaluate']>>();
 
-/** jest runs skerry in a context that only `eval` reaches. */
-const isMainRealm = mainGlobal === globalThis;
-
 function evaluate(compiled: Compiled): ReturnType<ModuleEnvironment['evaluate']> {
   if (!functions.has(compiled)) {
     const { script, text, file } = compiled;
     const named = `${text}\n//# sourceURL=${pathToFileURL(file)}`;
-    // biome-ignore lint/security/noGlobalEval: see `isMainRealm`
+    // biome-ignore lint/security/noGlobalEval: jest runs skerry in a context that only `eval` reaches
     functions.set(compiled, isMainRealm ? script.runInThisContext() : globalThis.eval(named));
   }
   return functions.get(compiled)!;

@@ -9,7 +9,7 @@ const unguarded: Readonly<Record<string, string>> = {
   'only computes, or keeps state in the process': `async_hooks diagnostics_channel domain path path/posix path/win32 punycode sea
     url readline readline/promises util.debug util.debuglog util.isDeepStrictEqual util.isPartialDeepStrictEqual util.parseArgs
     util.styleText v8.deserialize v8.startupSnapshot v8.promiseHooks vm sqlite.Statement sqlite.StatementSync sqlite.Session
-    crypto.createSign crypto.Sign net.getDefaultAutoSelectFamily net.setDefaultAutoSelectFamily
+    net.getDefaultAutoSelectFamily net.setDefaultAutoSelectFamily
     net.getDefaultAutoSelectFamilyAttemptTimeout net.setDefaultAutoSelectFamilyAttemptTimeout worker_threads.resourceLimits
     worker_threads.getEnvironmentData worker_threads.setEnvironmentData zlib.ZipEntry zlib.ZipFile zlib.createZipArchiveSync
     zlib.getMaxZipContentSize zlib.setMaxZipContentSize perf_hooks.Performance perf_hooks.PerformanceEntry

@@ -1,5 +1,6 @@
 import nodeCrypto from 'node:crypto';
 import { readFileSync } from 'node:fs';
+import { DatabaseSync } from 'node:sqlite';
 import { setTimeout as delay } from 'node:timers/promises';
 import { getHeapStatistics } from 'node:v8';
 import { createGzip } from 'node:zlib';
@@ -63,6 +64,7 @@ const sources: [what: string, task: () => unknown][] = [
   ['process.exit', () => process.exit(1)],
   ['fs.readFileSync', () => readFileSync('package.json')],
   ['timers.promises.setTimeout', () => delay(1)],
+  ['new sqlite.DatabaseSync', () => new DatabaseSync('')],
 ];
 
 for (const name of Object.getOwnPropertyNames(Temporal.Now))

@@ -1,6 +1,7 @@
 import { Session } from 'node:inspector';
 import { expect, test, vi } from 'vitest';
-import { createInspectableContext, objectsOf } from '../../../sim/sandbox/modules/inspector.ts';
+import { createInspectableContext } from '../../../sim/sandbox/guards/inspection.ts';
+import { objectsOf } from '../../../sim/sandbox/modules/inspector.ts';
 
 test('the objects of a context are found without evaluating in any other, which may be garbage', () => {
   const [, global] = Array.from({ length: 3 }, createInspectableContext);
