@@ -3,9 +3,9 @@
  * holds a copy of the function, which is made before the first module runs, and so before skerry can wrap anything.
  */
 import { createRequire, isBuiltin, syncBuiltinESMExports } from 'node:module';
-import vm from 'node:vm';
-import { findHeirs, readScopes } from './inspection.ts';
-import { isMainRealm, mainGlobal } from './main-realm.ts';
+import { readScopes } from './inspection.ts';
+import { isMainRealm } from './main-realm.ts';
+import { syntheticModules } from './runner-modules.ts';
 
 /**
  * Whether `syncBuiltinESMExports` misses the imports of a built-in module. It skips those that exist only with the prefix `node:`, and
@@ -32,9 +32,8 @@ function updateNodeModules(names: readonly string[]): void {
   }
 }
 
-/** A test runner represents each built-in module by a `SyntheticModule`, to which it offers no access. */
 function updateRunnerModules(names: readonly string[], isWrapperOf: IsWrapperOf): void {
-  for (const module of findHeirs(mainGlobal, vm.SyntheticModule.prototype) as vm.SyntheticModule[]) {
+  for (const module of syntheticModules()) {
     if (!names.includes(module.identifier.replace(/^node:/, ''))) continue;
     // jest would otherwise set the exports later, to the copies that it has made earlier. This finishes synchronously.
     if (module.status === 'linked') void module.evaluate();
