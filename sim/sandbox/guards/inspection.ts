@@ -4,16 +4,17 @@ import { Session } from 'node:inspector';
 import { constants, createContext } from 'node:vm';
 import { mainGlobal } from './main-realm.ts';
 
+/** An answer of the debugger, or a value that it has found. */
 // biome-ignore lint/suspicious/noExplicitAny: the type of an answer depends on the name of the method
-export type Answer = any;
+export type Inspected = any;
 
 interface Inspection {
   readonly session: Session;
   /** The inspector's id for the inspected value. */
   readonly objectId: string | undefined;
-  post(method: string, parameters?: object): Answer;
+  post(method: string, parameters?: object): Inspected;
   /** The value for which one of the inspector's ids stands. */
-  resolve(objectId: string | undefined): Answer;
+  resolve(objectId: string | undefined): Inspected;
 }
 
 /** The global variable through which values pass to and from the inspector. */
@@ -66,9 +67,9 @@ function inspect<T>(global: object, value: unknown, use: (inspection: Inspection
   }
 }
 
-const internalProperty = ({ post, objectId }: Inspection, wanted: string): Answer =>
+const internalProperty = ({ post, objectId }: Inspection, wanted: string): Inspected =>
   post('Runtime.getProperties', { objectId, ownProperties: true })?.internalProperties?.find(
-    ({ name }: Answer) => name === wanted,
+    ({ name }: Inspected) => name === wanted,
   )?.value;
 
 /** The live objects of a context that inherit from a prototype. Costs a full garbage collection. */
@@ -78,18 +79,18 @@ export const findHeirs = (global: object, prototype: object): object[] =>
   ) ?? [];
 
 /** The variables of each scope around a function, from the outermost one inwards. Global variables are left out. */
-export function readScopes(closure: object): Record<string, Answer>[] {
+export function readScopes(closure: object): Record<string, Inspected>[] {
   const scopes = inspect(mainGlobal, closure, (inspection) =>
     inspection.resolve(internalProperty(inspection, '[[Scopes]]')?.objectId),
   );
-  return Array.from<Answer>(scopes ?? [])
+  return Array.from<Inspected>(scopes ?? [])
     .slice(0, -1)
     .map(({ object }) => Object.fromEntries(Object.keys(object).flatMap((name) => initialized(object, name))))
     .reverse();
 }
 
 /** A variable and its value. Nothing if it is not initialized yet, in which case newer versions of V8 throw. */
-function initialized(scope: Answer, name: string): [string, Answer][] {
+function initialized(scope: Inspected, name: string): [string, Inspected][] {
   try {
     return [[name, scope[name]]];
   } catch {

@@ -1,13 +1,13 @@
 /** Finds the modules that jest or a VM pool of Vitest has made for its realm. Neither has a public way to ask. */
 import vm from 'node:vm';
-import { type Answer, findHeirs, readScopes } from './inspection.ts';
+import { findHeirs, type Inspected, readScopes } from './inspection.ts';
 import { isMainRealm, mainGlobal } from './main-realm.ts';
 
 // Captured at load, because guards replace it. jest's version of it is a closure that can see the runtime.
 const { exit } = process;
 
 const cacheOfVitest = (): unknown =>
-  (globalThis as Answer).__vitest_vm_context__?.externalModulesExecutor?.cjs?.moduleCache;
+  (globalThis as Inspected).__vitest_vm_context__?.externalModulesExecutor?.cjs?.moduleCache;
 
 const cacheOfJest = (): unknown =>
   Object.assign({}, ...readScopes(exit)).runtime?.registries?.getActiveEsmRegistry?.();
