@@ -45,29 +45,35 @@ function currentTask(): Untyped {
 
 /** The tests that `mustBeAwaited` has failed. Their work goes on, and must not take that error for one of `expect.soft`. */
 const tasksEndedEarly = new WeakSet<object>();
+/** The results of the tests in which a property has seen a call through. fast-check abandons a later one on purpose when its time is up. */
+const withAwaitedProperty = new WeakSet<object>();
 
 /**
  * Does some work for the running test, and fails that test if it would pass before the work is done. Other runners than Vitest do not
- * tell when a test ends, and fast-check abandons a call on purpose when its time is up.
+ * tell when a test ends.
  * @param name the function that the test has called
  */
-export async function mustBeAwaited(name: string, work: () => Promise<void>): Promise<void> {
-  const task = currentTask();
+export async function mustBeAwaited<Result>(name: string, work: () => Promise<Result>): Promise<Result> {
+  const [task, isInProperty] = [currentTask(), isCalledByProperty()];
+  const mayBeAbandoned = () => isInProperty && withAwaitedProperty.has(task.result);
   // Vitest refuses further hooks once the test has a result.
-  if (task?.result?.state !== 'run' || isCalledByProperty()) return work();
+  if (task?.result?.state !== 'run' || mayBeAbandoned()) return work();
   // Its stack must lead to the line of the test.
-  const error = new TypeError(`the test has ended before ${name} has: return or await its promise`);
+  const error = new TypeError(
+    `the test has ended before ${name} has: return or await its promise${isInProperty ? ', in an fc.asyncProperty whose fc.assert is awaited too' : ''}`,
+  );
   let isDone = false;
   tasksEndedEarly.delete(task);
   task.context?.onTestFinished?.(() => {
-    if (isDone || task.result.state !== 'pass') return;
+    if (isDone || mayBeAbandoned() || task.result.state !== 'pass') return;
     tasksEndedEarly.add(task);
     throw error;
   });
   try {
-    await work();
+    return await work();
   } finally {
     isDone = true;
+    if (isInProperty) withAwaitedProperty.add(task.result);
   }
 }
 

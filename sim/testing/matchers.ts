@@ -19,6 +19,7 @@ import {
   type Violation,
 } from '../engine/index.ts';
 import { type AssertOptions, checkAt } from './check.ts';
+import { mustBeAwaited } from './current-test.ts';
 import { type MatcherResult, matcherResult } from './exits.ts';
 import type { ScenarioValue } from './input.ts';
 import type { TestCall } from './location.ts';
@@ -72,7 +73,8 @@ export function matchHolds(
   options: AssertOptions,
 ): MatcherResult | Promise<MatcherResult> {
   if (typeof received === 'string' || (isScenario(received) && !isSim(received))) {
-    return checkAt(location, received, { bail: true, ...options }).then((result) => {
+    return mustBeAwaited('toHold', async () => {
+      const result = await checkAt(location, received, { bail: true, ...options });
       const match = matchSweep(result, check);
       return match.pass || result.ok ? match : matcherResult(false, () => result.text);
     });
@@ -143,12 +145,9 @@ export async function matchDeterministic(
   if (typeof received !== 'string' && !isScenario(received)) {
     throw new TypeError('toBeDeterministic expects a scenario: a file path, or an object with a protocol');
   }
-  const { nondeterministic, outcomes } = await checkAt(location, received, {
-    seeds: 3,
-    shrink: false,
-    ...options,
-    twice: true,
-  });
+  const { nondeterministic, outcomes } = await mustBeAwaited('toBeDeterministic', () =>
+    checkAt(location, received, { seeds: 3, shrink: false, ...options, twice: true }),
+  );
   const differences = [
     ...nondeterministic.map(({ seed, ...difference }) => `  seed ${seed}: ${differenceText(difference)}`),
     ...outcomes.flatMap(({ seed, nondeterminismSource: source }) =>
