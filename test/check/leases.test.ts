@@ -153,9 +153,14 @@ describe('two holders', () => {
     expect(judged(logOf(holds, [pause]))).toBe('two holders');
   });
 
-  test('are explained if the second has learnt too late of an earlier grant', () => {
-    const holds = [hold(2, 2100, 2900), hold(1, 2501, 2700, { askedUs: 1_199_000 })];
-    expect(judged(logOf(holds, [pause]))).toBe('lost lease');
+  test.each([
+    ['that takes `lost`', {}, {}, 'slow grant'],
+    ['that does not', { canBeTold: false }, {}, 'lost lease'],
+    ['that has a token', { token: 1 }, {}, 'lost lease'],
+    ['whose lease the scenario gives', {}, { lease: 1000 }, 'passed'],
+  ])('after a late grant to a holder %s', (_, late, options, result) => {
+    const holds = [hold(2, 2100, 2900), hold(1, 2501, 2700, { askedUs: 1_199_000, ...late })];
+    expect(judged(logOf(holds, [pause], options))).toBe(result);
   });
 
   test('are explained if a server that queues its clients has granted the lock to one that was paused', () => {

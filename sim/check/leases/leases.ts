@@ -145,16 +145,14 @@ class Judge {
    * A lock that tells its holders of a loss, and has no token, offers them nothing else to rely on. It can allow for a slow grant by counting
    * its lease from the request.
    */
-  slowGrant(): Violation | undefined {
+  #isSlowGrant({ loser, atUs, isCertain }: Overlap): boolean {
     const { leaseUs, hasSession } = this.#log.terms;
-    if (leaseUs !== undefined || hasSession) return undefined;
-    const overlap = this.#explained.find(
-      ({ loser, atUs, isCertain }) =>
-        isCertain &&
-        loser.canBeTold &&
-        loser.token === undefined &&
-        this.#exemptions.wasOnlyGrantedLate(loser, atUs),
-    );
+    if (leaseUs !== undefined || hasSession || !isCertain) return false;
+    return loser.canBeTold && loser.token === undefined && this.#exemptions.wasOnlyGrantedLate(loser, atUs);
+  }
+
+  slowGrant(): Violation | undefined {
+    const overlap = this.#explained.find((each) => this.#isSlowGrant(each));
     if (overlap === undefined) return undefined;
     const { atUs, loser, winner } = overlap;
     const message = `${loser.client} and ${winner.client} both held ${show(loser.key)} at ${moment(atUs)}, because ${loser.client} had asked for it at ${moment(loser.askedUs)} and only got it at ${moment(loser.fromUs)}`;
@@ -186,7 +184,7 @@ class Judge {
   }
 
   lostLease(): Violation | undefined {
-    const [first] = this.#explained;
+    const first = this.#explained.find((each) => !this.#isSlowGrant(each));
     if (first === undefined || this.#log.terms.leaseUs !== undefined) return undefined;
     const { atUs, loser, winner, exemption } = first;
     const fault = this.#log.faultBehind(exemption!);

@@ -40,7 +40,7 @@ const designs: readonly Design[] = [
 ];
 
 const isCalm = ({ faultTimeline, clockErrorUs, isLossy }: Evidence): boolean =>
-  faultTimeline.faults.length === 0 && !clockErrorUs && !isLossy;
+  !faultTimeline.faults?.length && !clockErrorUs && !isLossy;
 
 const undeclared = 'undeclared design';
 
