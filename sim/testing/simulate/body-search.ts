@@ -8,9 +8,11 @@ import { runOnce } from '../../engine/run/run.ts';
 import { plainSeed } from '../../engine/run/strategy.ts';
 import { testHostId } from '../../engine/scenario/hosts.ts';
 import { holdsObjects } from '../../engine/scenario/machines/objects.ts';
+import { longFaultUsMin } from '../../engine/search/nemesis/lengths.ts';
 import { minimal } from '../../engine/search/shrink/minimal.ts';
 import { asShrunk } from '../../engine/search/shrink/shrunk.ts';
-import { StepFaults, type StepPlan } from '../../engine/search/step-faults/step-faults.ts';
+import type { CalmSteps } from '../../engine/search/step-faults/long-faults.ts';
+import { lingerUsMax, StepFaults, type StepPlan } from '../../engine/search/step-faults/step-faults.ts';
 import { hasOnlyWarnings } from '../../engine/search/sweep.ts';
 import { testCheck } from '../../engine/verdict/results.ts';
 import type { TimedFault } from '../../engine/world/spec.ts';
@@ -23,10 +25,17 @@ import { type AnyOptions, type FaultName, faultsDefault } from './options.ts';
 import type { Runner } from './runner.ts';
 import { RunningBody } from './running-body.ts';
 import { type ClientHost, ScenarioClients } from './scenario-clients.ts';
-import type { Search, ShrinkControl, TestRun } from './search.ts';
+import { caseOf, type Search, type ShrinkControl, type TestRun } from './search.ts';
 import type { Sim } from './types.ts';
 
-type BodyRun = TestRun<StepPlan>;
+interface BodyRun extends TestRun<StepPlan> {
+  /** Only known if it has followed a plan. */
+  readonly steps: CalmSteps;
+}
+
+/** Every seed whose number is a multiple of this has long faults. */
+const seedsPerLongSeed = 4;
+const unknownSteps: CalmSteps = { routes: new Map(), lastUs: 0 };
 
 interface Parts {
   draws: Draws;
@@ -48,8 +57,18 @@ export class BodySearch implements Search<StepPlan> {
   readonly #body: (sim: Sim) => unknown;
   readonly #kinds: readonly FaultName[];
   readonly #hasDefaultFaults: boolean;
+  /** Undefined until a seed needs them. */
+  #calmSteps: CalmSteps | undefined;
 
-  constructor(loaded: Loaded, runner: Runner, body: (sim: Sim) => unknown, { faults }: AnyOptions) {
+  /** @param isInProperty a property's body only runs once for each seed, so it is not measured */
+  constructor(
+    loaded: Loaded,
+    runner: Runner,
+    body: (sim: Sim) => unknown,
+    { faults }: AnyOptions,
+    isInProperty: boolean,
+  ) {
+    if (isInProperty) this.#calmSteps = unknownSteps;
     [this.#loaded, this.#runner, this.#body] = [loaded, runner, body];
     [this.#kinds, this.#hasDefaultFaults] = [faults ?? faultsDefault, faults === undefined];
   }
@@ -66,8 +85,9 @@ export class BodySearch implements Search<StepPlan> {
   async #run(testCase: TestCase<StepPlan>, record: 'full' | undefined, isMinimal: boolean): Promise<BodyRun> {
     const { scenario, catalogue } = this.#loaded;
     const parts: Parts = { draws: new Draws(testCase.drawn) };
+    const long = await this.#aimsOfLongFaults(testCase);
     const found = await this.#runner.run(testCase.seed, async (pump, hooks) => {
-      const options = { ...hooks, driver: this.#driverFor(testCase, parts), ...(record && { record }) };
+      const options = { ...hooks, driver: this.#driverFor(testCase, parts, long), ...(record && { record }) };
       return (await runOnce(scenario, plainSeed(testCase.seed), catalogue, pump, options)).outcome;
     });
     const outcome = this.#runner.focused(found);
@@ -84,6 +104,13 @@ export class BodySearch implements Search<StepPlan> {
       isStuck: outcome.violations[0]?.check === testCheck && body?.isFinished === false,
       lacksFaults: scenario.nemesis !== undefined && !faults?.plan.faults.length,
       usage: body?.usage,
+      steps: faults?.seen ?? unknownSteps,
+      neededFaultUs: Math.max(
+        0,
+        ...needed.map(({ started: { line, endedUs = outcome.virtualUs } }) =>
+          line.fault.kind === 'clock' ? 0 : endedUs - line.atUs,
+        ),
+      ),
       draws,
       thrown: body?.thrown,
       relapseUs: body?.eventually.relapses.get(body.thrown?.error),
@@ -96,8 +123,17 @@ export class BodySearch implements Search<StepPlan> {
     };
   }
 
+  /** Undefined if the seed has no long faults. They are aimed at messages, so a body without any has none. */
+  async #aimsOfLongFaults({ seed, plan }: TestCase<StepPlan>): Promise<CalmSteps | undefined> {
+    if (plan !== undefined || !this.#loaded.scenario.nemesis || Number(seed) % seedsPerLongSeed !== 0)
+      return undefined;
+    const calm = { ...caseOf<StepPlan>('1'), plan: { paceUs: 0, lingerUs: lingerUsMax, faults: [] } };
+    this.#calmSteps ??= (await this.#runner.muted(() => this.run(calm))).steps;
+    return this.#calmSteps === unknownSteps || this.#calmSteps.routes.size > 0 ? this.#calmSteps : undefined;
+  }
+
   /** @param parts is filled in when the run starts */
-  #driverFor({ drawn, plan }: TestCase<StepPlan>, parts: Parts): Driver {
+  #driverFor({ drawn, plan }: TestCase<StepPlan>, parts: Parts, long: CalmSteps | undefined): Driver {
     const { scenario, catalogue } = this.#loaded;
     const hasScenario = !holdsObjects(scenario.machines);
     const recording = scenario.checks.some(({ name }) => 'fits' in catalogue.checks.get(name)!)
@@ -107,7 +143,7 @@ export class BodySearch implements Search<StepPlan> {
       const clients = new Map<HostId, ClientHost>();
       const draws = new Draws(drawn);
       const faults =
-        run.nemesis && new StepFaults(run, run.nemesis, { kinds: this.#kinds, isMidTurn: true, plan });
+        run.nemesis && new StepFaults(run, run.nemesis, { kinds: this.#kinds, isMidTurn: true, plan, long });
       Object.assign(parts, { draws, faults, body: undefined });
       const begin = (host: Host<never>) => {
         const body = new RunningBody(run, host, {
@@ -154,6 +190,7 @@ export class BodySearch implements Search<StepPlan> {
       const { plan, ...rest } = best.testCase;
       if (plan === undefined) return;
       await minimal(plan.faults, (faults) => fails({ ...rest, plan: { ...plan, faults } }));
+      if (plan.lingerUs) await fails({ ...rest, plan: { ...best.testCase.plan!, lingerUs: 0 } });
       if (plan.paceUs > 0 && (await fails({ ...rest, plan: { ...best.testCase.plan!, paceUs: 0 } })))
         await removeFaults();
     };
@@ -168,7 +205,20 @@ export class BodySearch implements Search<StepPlan> {
       }
       return undefined;
     };
+    const shortenFaults = async () => {
+      for (const at of best.testCase.plan?.faults.keys() ?? []) {
+        const failsWith = (forUs: number) => {
+          const plan = best.testCase.plan!;
+          const faults = plan.faults.map((fault, place) => (place === at ? { ...fault, forUs } : fault));
+          return fails({ ...best.testCase, plan: { ...plan, faults } });
+        };
+        let forUs = best.testCase.plan!.faults[at]?.forUs ?? 0;
+        if (forUs <= longFaultUsMin || (await failsWith(longFaultUsMin))) continue;
+        while (forUs > 2 * longFaultUsMin && (await failsWith(Math.ceil(forUs / 2)))) forUs /= 2;
+      }
+    };
     await removeFaults();
+    await shortenFaults();
     const { drawn } = best.testCase;
     // The last tenth is kept for the faults that the simpler values no longer need.
     await best.draws.shrink(

@@ -2,6 +2,7 @@
 import { isMap } from '../../check/plain.ts';
 import type { DriverContext } from '../../engine/run/driver.ts';
 import { formatDuration } from '../../engine/scenario/index.ts';
+import type { StepFaults } from '../../engine/search/step-faults/step-faults.ts';
 import { checkOptionNames } from '../option-names.ts';
 import type { Runner } from './runner.ts';
 import type { EventuallyOptions } from './types.ts';
@@ -9,6 +10,7 @@ import { type BodyWaits, microseconds, usualRunOn } from './waiting.ts';
 
 /** The messages that are under way get this long to meet the faults, and those that were held up as long to arrive. */
 const settleUs = 50_000;
+const withinUsDefault = 30_000_000;
 const [pollUsMin, pollUsMax] = [10_000, 2_000_000];
 /** The hold does not wait for a later timer, which is more likely to keep something alive than to finish any work. */
 const timerUsMax = 3_600_000_000;
@@ -25,21 +27,39 @@ export class Eventually {
   readonly #run: DriverContext;
   readonly #waiting: BodyWaits;
   readonly #runner: Runner;
+  readonly #faults: StepFaults | undefined;
   readonly #holdsByDefault: boolean;
 
   /** @param holdsByDefault false for a body that only sets a system up */
-  constructor(run: DriverContext, waiting: BodyWaits, runner: Runner, holdsByDefault: boolean) {
+  constructor(
+    run: DriverContext,
+    waiting: BodyWaits,
+    { runner, faults }: { runner: Runner; faults?: StepFaults | undefined },
+    holdsByDefault: boolean,
+  ) {
     [this.#run, this.#waiting, this.#runner, this.#holdsByDefault] = [run, waiting, runner, holdsByDefault];
+    this.#faults = faults;
   }
 
   async assert(assertion: () => unknown, options: EventuallyOptions = {}): Promise<void> {
     if (!isMap(options))
       throw new TypeError(`write sim.eventually(assertion, { within: ${JSON.stringify(options)} })`);
     checkOptionNames('sim.eventually()', options, ['within', 'holdFor']);
-    const { within = '30s', holdFor = this.#holdsByDefault ? undefined : 0 }: EventuallyOptions = options;
+    const { within, holdFor = this.#holdsByDefault ? undefined : 0 }: EventuallyOptions = options;
     const holdUs = holdFor === undefined ? undefined : microseconds(holdFor);
+    const withinUs = within === undefined ? undefined : microseconds(within);
+    const faults = this.#faults;
+    // What need not hold for long may be over by the time that the faults are.
+    if (holdUs === undefined) await faults?.linger((us) => this.#waiting.runOn(us));
+    const judge = () =>
+      this.#judge(assertion, withinUs ?? Math.max(withinUsDefault, faults?.recoveryUs ?? 0), holdUs);
+    await (faults?.held(judge) ?? judge());
+  }
+
+  /** @param holdUs undefined for the usual hold */
+  async #judge(assertion: () => unknown, withinUs: number, holdUs: number | undefined): Promise<void> {
     const { world, recorder } = this.#run;
-    const from = await this.#retry(assertion, microseconds(within));
+    const from = await this.#retry(assertion, withinUs);
     if (holdUs === 0) return;
     const [fromUs, to] = [world.nowUs, recorder.length];
     await (holdUs === undefined ? this.#holdAsUsual() : this.#waiting.sleep(holdUs));

@@ -11,6 +11,7 @@ import {
 import type { Outcome, SweepReason } from '../../engine/index.ts';
 import { testHostId } from '../../engine/scenario/hosts.ts';
 import { formatDuration } from '../../engine/scenario/index.ts';
+import { longFaultUsMin } from '../../engine/search/nemesis/lengths.ts';
 import { locationText } from '../../engine/source-location.ts';
 import { testCheck } from '../../engine/verdict/results.ts';
 import { withVariable } from '../../platform/shell.ts';
@@ -62,6 +63,7 @@ export function failureError(
     warnings: [
       ...crashAdvice(thrown),
       ...(thrown instanceof Crashed ? [] : defaultFaultAdvice(run)),
+      ...longFaultAdvice(run),
       ...(run.relapseUs === undefined
         ? []
         : [
@@ -91,6 +93,14 @@ function defaultFaultAdvice({ usage, outcome: { faults } }: TestRun<unknown>): s
   const kind = (['kill', 'clock'] as const).find((each) => faults[each]);
   return usage?.hasDefaultFaults && kind
     ? [`if a machine need not survive that fault, pass { without: ['${kind}'] } to its sim.machines`]
+    : [];
+}
+
+function longFaultAdvice({ neededFaultUs = 0 }: TestRun<unknown>): string[] {
+  return neededFaultUs > longFaultUsMin
+    ? [
+        `this run has a fault of ${formatDuration(Number(neededFaultUs.toPrecision(3)))}: if your system need not survive one that long, pass a bound, as in assumes: { maxOutage: '${formatDuration(longFaultUsMin)}' }`,
+      ]
     : [];
 }
 

@@ -67,6 +67,8 @@ export interface Options {
    * keeps the test from passing.
    */
   readonly meantToFail?: readonly string[];
+  /** What the system may count on, as in a scenario. For example, `{ maxOutage: '10s' }` keeps every random fault to ten seconds. */
+  readonly assumes?: ScenarioValue['assumes'];
   /** Whether the test fails if its checks only find warnings. Default: `pass`. */
   readonly warnings?: 'pass' | 'fail';
 }
@@ -155,6 +157,7 @@ export function checkOptions(options: AnyOptions): void {
     'workload',
     'scenario',
     'meantToFail',
+    'assumes',
     'warnings',
   ]);
   const { faults = [], meantToFail = [], workload, scenario } = options;
@@ -255,10 +258,11 @@ async function catalogueOfObjects({ workload, checks }: AnyOptions): Promise<Cat
 
 /** @throws ScenarioError if the options are invalid */
 export async function loadSystem(location: TestCall, options: AnyOptions): Promise<Loaded> {
-  const { faults, checks, workload, scenario, warnings } = options;
+  const { faults, checks, workload, scenario, assumes, warnings } = options;
   const kinds = scenario === undefined ? (faults ?? faultsDefault).map(forObjects) : faults;
   const common = {
     name: caller,
+    ...(assumes !== undefined && { assumes }),
     ...(warnings !== undefined && { warnings }),
     ...(kinds?.length === 0 ? { faults: [] } : { nemesis: kinds ? { faults: kinds } : {} }),
   };

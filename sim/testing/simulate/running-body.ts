@@ -111,7 +111,7 @@ export class RunningBody {
     this.#sparing = new Sparing(world, this.objects.machines, setting.hasDefaultFaults);
     world.spares = (machine, kind) => this.#sparing.spares(machine, kind);
     this.#survivors = new Survivors(run);
-    this.eventually = new Eventually(run, this.waiting, runner, !this.#onlySetsUp);
+    this.eventually = new Eventually(run, this.waiting, setting, !this.#onlySetsUp);
     this.#scripted = new ScriptedFaults(world, run.faults);
     runner.platform.useFor(world, hasPrograms);
     add(this.#incarnation, host);
@@ -234,7 +234,7 @@ export class RunningBody {
         this.#awaited('sim.until', () => this.#until(condition, microseconds(within), what)),
       always: (...given: unknown[]) => this.#invariants.add(given),
       eventually: (assertion, options) =>
-        this.#awaited('sim.eventually', () => this.#held(() => this.eventually.assert(assertion, options))),
+        this.#awaited('sim.eventually', () => this.eventually.assert(assertion, options)),
       kill: (...given: Victims[]) => {
         const last = propertiesOf(given.at(-1));
         const hasOptions =
@@ -348,14 +348,14 @@ export class RunningBody {
     }
   }
 
-  /** Random faults may have taken up all the time, so the condition gets as long again without them. */
+  /** Random faults may have taken up all the time, so the condition gets at least as long again without them. */
   async #until(condition: () => boolean, withinUs: number, what: string): Promise<void> {
     const { faults } = this.#setting;
-    const wait = () => this.waiting.becomesTrue(condition, withinUs);
-    if (await wait()) return;
+    const wait = (us: number) => this.waiting.becomesTrue(condition, us);
+    if (await wait(withinUs)) return;
     const wasDisturbed = faults !== undefined && faults.injected.length > 0;
     faults?.endAll();
-    if (wasDisturbed && (await faults.held(wait))) return;
+    if (wasDisturbed && (await faults.held(() => wait(Math.max(withinUs, faults.recoveryUs))))) return;
     const again = wasDisturbed ? ', and as long again without random faults' : '';
     throw new Error(`timed out after ${formatDuration(withinUs)} waiting for ${what}${again}`);
   }

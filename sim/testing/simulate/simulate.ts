@@ -30,6 +30,7 @@ export async function simulateAt(location: TestCall, given: readonly unknown[]):
       currentTest(location),
       options as AnyOptions,
       body as (sim: Sim) => unknown,
+      property !== undefined,
     );
     await new SimulatedTest(parts, property).run();
   };
@@ -49,6 +50,7 @@ export async function prepare(
   test: CurrentTest,
   written: AnyOptions,
   body: (sim: never) => unknown,
+  isInProperty = false,
 ): Promise<TestParts<unknown>> {
   if (currentHeartbeat() !== undefined)
     throw new TypeError('simulate cannot be called inside another simulation');
@@ -65,7 +67,7 @@ export async function prepare(
   const [asBody, { scenario }] = [body as (sim: Sim) => unknown, loaded];
   const search: Search<unknown> =
     workload === undefined
-      ? new BodySearch(loaded, runner, asBody, options)
+      ? new BodySearch(loaded, runner, asBody, options, isInProperty)
       : new WorkloadSearch(loaded, runner, asBody, options);
   const saved = new SavedFailures(test, identityOf({ ...options, seeds: undefined, faults }));
   // Only a workload takes turns with the search strategies.

@@ -131,17 +131,17 @@ export interface Sim {
    * Waits until a condition is true, while faults go on. It is evaluated after every turn of every machine.
    *
    * @param options `what` describes the condition in the error.
-   * @throws Error if it is still false after `options.within` (default: 10 virtual seconds), and after as long again without random faults.
+   * @throws Error if it is still false after `options.within` (default: 10 virtual seconds), and after at least as long again without random faults.
    */
   until(condition: () => boolean, options?: WaitOptions & { readonly what?: string }): Promise<void>;
   /**
    * Ends all faults, and repeats an assertion until it succeeds. The system then goes on for a while, and the assertion must succeed once
-   * more. No random fault hits meanwhile.
+   * more. No random fault hits meanwhile. Unless `holdFor` is given, some seeds first let their faults go on for a while.
    *
    * It has not succeeded if it throws, returns a falsy value, or leaves a call unawaited. Nor has it if it returns `undefined`, an empty
    * collection or a list with a gap, unless it has made an assertion or has no `return` with a value.
    *
-   * @throws the last error of the assertion after `options.within` (default: 30 virtual seconds), or its error after `options.holdFor`.
+   * @throws the last error of the assertion after `options.within` (default: 30 virtual seconds, or twice the longest fault), or its error after `options.holdFor`.
    */
   eventually(assertion: () => unknown, options?: EventuallyOptions): Promise<void>;
   /**

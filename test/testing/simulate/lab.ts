@@ -47,7 +47,7 @@ export class Lab {
       annotate: (text: string) => this.annotations.push(text),
     };
     const run = async () => {
-      const parts = await prepare(location, current, options, body);
+      const parts = await prepare(location, current, options, body, property !== undefined);
       await new SimulatedTest({ ...parts, warn: (text) => this.warnings.push(text) }, property).run();
     };
     await (property === undefined ? run() : property.during(run));

@@ -67,9 +67,12 @@ test('with faults: [], nothing is discarded', async () => {
 test('a property may abandon its call, as fast-check does when its time is up', async () => {
   const calls: Promise<unknown>[] = [];
   onTestFinished(async () => void (await Promise.all(calls)));
-  const abandon = async () => void calls.push(simulate({ faults: [] }, (sim) => sim.sleep('1s')));
-  await fc.assert(fc.property(lists, abandon), { numRuns: 1 });
-  expect(calls).toHaveLength(1);
+  const abandonSecond = async () => {
+    calls.push(simulate({ faults: [] }, (sim) => sim.sleep('1s')));
+    await calls[0];
+  };
+  await fc.assert(fc.property(lists, abandonSecond), { numRuns: 2 });
+  expect(calls).toHaveLength(2);
 });
 
 test.each([

@@ -36,6 +36,37 @@ export function watchTestLengths(world: World): () => number[] {
   return () => [...testLengthsUs, ...timeouts.all.map((us) => Math.ceil(outlastFactor * us))];
 }
 
+/** A fault of a test that lasts longer than this is a *long* one. */
+export const longFaultUsMin = 4_000_000;
+/** No fault is made to outlast a timer that is longer than this. */
+const longTimerUsMax = 3_600_000_000;
+
+/**
+ * Returns a function that draws the length of a long fault. A lease is often only a comparison with the clock, so no timer shows it. A
+ * fault that ends shortly before the test does outlasts the most leases, and its victim still gets to act.
+ * @param calmUs how long the test takes without faults
+ */
+export function watchLongLengths(world: World, calmUs: number, random: RandomStream): () => number {
+  let timerUs = 0;
+  watchSteps(world, {
+    wait(us) {
+      if (us <= longTimerUsMax) timerUs = Math.max(timerUs, us);
+    },
+  });
+  const between = (fromUs: number, toUs: number) =>
+    fromUs + Math.floor(((toUs - fromUs) * random.below(1000)) / 1000);
+  return () => {
+    const choices = [
+      // Each doubling is as likely as the next.
+      () => between(longFaultUsMin, 2 * longFaultUsMin) * 2 ** random.below(4),
+      ...(timerUs > longFaultUsMin ? [() => Math.ceil(outlastFactor * timerUs)] : []),
+    ];
+    const leftUs = calmUs - world.nowUs;
+    const fitsTest = leftUs > 2 * longFaultUsMin && random.below(4) > 0;
+    return fitsTest ? between(Math.floor(0.55 * leftUs), Math.floor(0.9 * leftUs)) : random.pick(choices)();
+  };
+}
+
 /** For a protocol: just shorter or longer than one of its timeouts, or than `defaultUs` if it has shown none. */
 export function aroundTimeoutUs({ all }: Timeouts, defaultUs: number, random: RandomStream): number {
   const timeoutUs = all.length > 0 ? random.pick(all) : defaultUs;

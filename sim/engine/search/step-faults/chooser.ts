@@ -23,6 +23,13 @@ export interface ChosenFault {
   readonly forUs: number;
   /** If given, the fault ends earlier: just before the test makes this many more calls. */
   readonly forCalls?: number;
+  /** How long after its step it begins. Default: 0. */
+  readonly afterUs?: number;
+}
+
+export interface FaultChooser {
+  /** @param stepKind the same for all steps that only differ in their machines */
+  choose(step: TestStep, stepKind: unknown): ChosenFault[];
 }
 
 /** The first step of a kind gets a fault with odds of one in so many. */
@@ -38,7 +45,7 @@ const callCounts = [1, 2, 3, 4, 5, 6, 8, 12];
 const weighted = (kinds: readonly AimedFault[]): AimedFault[] =>
   kinds.flatMap((kind) => Array<AimedFault>(kind.weight).fill(kind));
 
-export class StepFaultChooser {
+export class StepFaultChooser implements FaultChooser {
   readonly #random: RandomStream;
   readonly #nemesis: Nemesis;
   readonly #odds: number;
@@ -76,31 +83,27 @@ export class StepFaultChooser {
     }
   }
 
-  /** @param stepKind the same for all steps that only differ in their machines */
-  choose(step: TestStep, stepKind: unknown): ChosenFault | undefined {
+  choose(step: TestStep, stepKind: unknown): ChosenFault[] {
     const random = this.#random;
     const kinds = this.#kindsFor(step.type);
     const victims = [step.actor, step.message?.to ?? []]
       .flat()
       .filter((machine) => this.#nemesis.permissions.mayTarget(machine));
-    if (kinds.length === 0 || victims.length === 0) return undefined;
+    if (kinds.length === 0 || victims.length === 0) return [];
     const seen = this.#seen.get(stepKind) ?? 0;
     this.#seen.set(stepKind, seen + 1);
     // Messages and writes reveal more than the calls of the test. Many kinds of steps share the faults that a few would get.
     const rarity =
       (step.type === 'operation' || step.type === 'sending' ? 2 : 1) * Math.max(3, this.#seen.size);
-    if (random.below(Math.ceil((this.#odds + this.#slope * seen) * rarity)) >= 3) return undefined;
+    if (random.below(Math.ceil((this.#odds + this.#slope * seen) * rarity)) >= 3) return [];
     const kind = random.pick(kinds);
     const open = victims.filter((machine) => !this.#nemesis.permissions.spares(machine, kind.needs[0]));
-    if (open.length === 0) return undefined;
+    if (open.length === 0) return [];
     const fault = kind.build({ victim: random.pick(open), message: step.message }, this.#nemesis);
-    if (kind.forUs !== undefined) return { fault, forUs: kind.forUs };
-    if (random.below(2) === 0) return { fault, forUs: random.pick(this.#lengthsUs()) };
-    return {
-      fault,
-      forUs: Math.max(blockingUsMin, random.pick(this.#lengthsUs())),
-      forCalls: random.pick(callCounts),
-    };
+    if (kind.forUs !== undefined) return [{ fault, forUs: kind.forUs }];
+    if (random.below(2) === 0) return [{ fault, forUs: random.pick(this.#lengthsUs()) }];
+    const forUs = Math.max(blockingUsMin, random.pick(this.#lengthsUs()));
+    return [{ fault, forUs, forCalls: random.pick(callCounts) }];
   }
 
   /** Favourites that suit no step or no machine of this test, such as resets without links, make room for others. */

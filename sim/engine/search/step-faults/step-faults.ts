@@ -14,7 +14,8 @@ import type { FaultKind } from '../../world/spec.ts';
 import { after } from '../nemesis/script.ts';
 import { type ComingEffect, type PeerMessage, watchSteps } from '../nemesis/steps.ts';
 import type { StepType } from '../nemesis/table.ts';
-import { type ChosenFault, StepFaultChooser, type TestStep } from './chooser.ts';
+import { type ChosenFault, type FaultChooser, StepFaultChooser, type TestStep } from './chooser.ts';
+import { type CalmSteps, LongFaultChooser, routeOf } from './long-faults.ts';
 
 export interface PlannedStepFault extends ChosenFault {
   /** Its step, as in `n1 sends vote to n2`. */
@@ -27,6 +28,8 @@ export interface PlannedStepFault extends ChosenFault {
 export interface StepPlan {
   /** The longest pause before a call of the test. */
   readonly paceUs: number;
+  /** See `StepFaults.linger`. Default: 0. */
+  readonly lingerUs?: number;
   readonly faults: readonly PlannedStepFault[];
 }
 
@@ -37,9 +40,14 @@ interface StepOptions {
   readonly isMidTurn: boolean;
   /** The faults to repeat. Without it, the seed chooses them. */
   readonly plan?: StepPlan | undefined;
+  /** Given if the seed is to choose long faults: what is known about the steps that it can aim them at. */
+  readonly long?: CalmSteps | undefined;
 }
 
 const pacesUs = [0, 0, 5_000, 50_000, 300_000];
+/** A seed with long faults always lingers for this long, and so must the run that measures its steps. */
+export const lingerUsMax = 1_500_000;
+const lingersUs = [0, 0, 300_000, lingerUsMax];
 const [inForceMax, faultsMax] = [3, 16];
 /** A partition drops a message when it arrives, so it must last for a few latencies, however fast the test is. */
 const partitionUsMin = 20_000;
@@ -51,22 +59,31 @@ export class StepFaults {
     readonly started: StartedFault;
     readonly call: number;
   }[] = [];
+  /** The steps so far, if the run follows a plan. */
+  readonly seen = { routes: new Map<string, number>(), lastUs: 0 };
   readonly #run: RunContext;
   readonly #nemesis: Nemesis;
   readonly #given: StepPlan | undefined;
-  readonly #chooser: StepFaultChooser;
+  readonly #chooser: FaultChooser;
   readonly #paceUs: number;
   /** How often each step has occurred. */
   readonly #steps = new Map<string, number>();
+  /** Undefined until the test lingers. */
+  #lingerUs: number | undefined;
+  readonly #isLong: boolean;
   #calls = 0;
   #holds = 0;
 
-  constructor(run: RunContext, nemesis: Nemesis, { kinds, isMidTurn, plan }: StepOptions) {
+  constructor(run: RunContext, nemesis: Nemesis, { kinds, isMidTurn, plan, long }: StepOptions) {
     const { world } = run;
     const random = world.choices.stream('step faults');
     [this.#run, this.#nemesis, this.#given] = [run, nemesis, plan];
     this.#paceUs = plan?.paceUs ?? random.pick(pacesUs);
-    this.#chooser = new StepFaultChooser({ ...run, nemesis }, random, kinds);
+    this.#isLong = long !== undefined;
+    this.#chooser =
+      long !== undefined
+        ? new LongFaultChooser({ ...run, nemesis }, random, long)
+        : new StepFaultChooser({ ...run, nemesis }, random, kinds);
     world.observers.hearsAllData = true;
     watchSteps(world, {
       sent: (message) => this.#sent(message),
@@ -80,7 +97,39 @@ export class StepFaults {
   /** The faults that have had an effect. */
   get plan(): StepPlan {
     const effective = this.injected.filter(({ started }) => started.tookEffect());
-    return { paceUs: this.#paceUs, faults: effective.map(({ planned }) => planned) };
+    const faults = effective.map(({ planned }) => planned);
+    return { paceUs: this.#paceUs, ...(this.#lingerUs ? { lingerUs: this.#lingerUs } : {}), faults };
+  }
+
+  /** How long a system may need to recover: a client that doubles its pauses may sleep for as long again as an outage has lasted. */
+  get recoveryUs(): number {
+    const { nowUs } = this.#run.world;
+    return (
+      2 * Math.max(0, ...this.injected.map(({ started }) => (started.endedUs ?? nowUs) - started.line.atUs))
+    );
+  }
+
+  /**
+   * To be called when the test begins to wait for its system. Much of the work is only done from then on, so some seeds let faults start for
+   * a little longer, and then let them run their course. None does while a fault of the test's own is in force.
+   * @param runOn lets the system go on
+   */
+  async linger(runOn: (us: number) => Promise<void>): Promise<void> {
+    const { world, faults } = this.#run;
+    const isRandom = (fault: StartedFault) => this.injected.some(({ started }) => started === fault);
+    if (faults.started.some((fault) => fault.endedUs === undefined && !isRandom(fault))) return;
+    this.#lingerUs ??= this.#drawLingerUs();
+    if (this.#lingerUs === 0) return;
+    await runOn(this.#lingerUs);
+    const endsUs = this.injected.flatMap(({ planned, started }) =>
+      isInForce(started) ? started.line.atUs + planned.forUs : [],
+    );
+    await this.held(() => runOn(Math.max(0, ...endsUs) - world.nowUs));
+  }
+
+  #drawLingerUs(): number {
+    if (this.#given !== undefined) return this.#given.lingerUs ?? 0;
+    return this.#isLong ? lingerUsMax : this.#run.world.choices.stream('lingering').pick(lingersUs);
   }
 
   /** Until the task has ended, no fault starts, steps are not counted, and calls do not pause. */
@@ -140,13 +189,20 @@ export class StepFaults {
     const nth = (this.#steps.get(at) ?? 0) + 1;
     this.#steps.set(at, nth);
     if (this.#given !== undefined) {
+      this.#note(step);
       for (const planned of this.#given.faults)
         if (planned.nth === nth && planned.at === at) this.#start(planned, step);
       return;
     }
-    const chosen = this.injected.length < faultsMax ? this.#chooser.choose(step, kind) : undefined;
-    if (chosen !== undefined && this.injected.filter(({ started }) => isInForce(started)).length < inForceMax)
-      this.#start({ at, nth, ...chosen }, step);
+    const chosen = this.injected.length < faultsMax ? this.#chooser.choose(step, kind) : [];
+    if (chosen.length > 0 && this.injected.filter(({ started }) => isInForce(started)).length < inForceMax)
+      for (const each of chosen) this.#start({ at, nth, ...each }, step);
+  }
+
+  #note({ message }: TestStep): void {
+    const [{ seen }, route] = [this, message && routeOf(message)];
+    seen.lastUs = this.#run.world.nowUs;
+    if (route !== undefined) seen.routes.set(route, (seen.routes.get(route) ?? 0) + 1);
   }
 
   #start(planned: PlannedStepFault, { type }: TestStep): void {
@@ -161,7 +217,7 @@ export class StepFaults {
     // A fault of the network must catch the message. Only a kill can come between two effects of one turn.
     const isAtOnce = ['packet', 'partition', 'disk'].includes(fault.kind) || type === 'operation';
     if (isAtOnce || (fault.kind === 'kill' && (type === 'write' || type === 'sending'))) inject();
-    else after(world, 0, inject);
+    else after(world, planned.afterUs ?? 0, inject);
   }
 }
 
