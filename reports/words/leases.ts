@@ -11,7 +11,7 @@ const cures: Partial<Record<NonNullable<Cause['kind']>, string>> = {
   'two holders':
     'Take the lock, or take over an expired one, in a single atomic step. Renew it before it expires, or stop the holder in time by calling lost. If the lease belongs to a session that begins before the grant, add session: true to the workload.',
   'slow grant':
-    'Count the lease from before the request, and call lost when it ends. To accept two holders after a fault, give the workload the length of the lease, as in lease: 1s.',
+    'Count the lease from before the request: refuse a grant that arrives after it has ended, and otherwise call lost when it ends. To accept two holders after a fault, give the workload the length of the lease, as in lease: 1s.',
   'unnoticed loss':
     'Call lost when the lock expires or a renewal fails. Renew it only if it still has the value that this holder gave it, and never create it again. If the holder only needs more time, raise notice in the workload; if it cannot be told at all, remove the parameter lost.',
   'stale release':

@@ -85,7 +85,7 @@ export async function runCases<Case, Run extends FinishedSeed>(
 
 async function searchCases<Case, Run extends FinishedSeed>(
   cases: Cases<Case, Run>,
-  { saved, seeds, forEvidence = [], earlier = [], acceptedFindings }: WantedCases<Case, Run>,
+  { saved, seeds, forEvidence = [], earlier, acceptedFindings }: WantedCases<Case, Run>,
   bail: boolean,
 ): Promise<Searched & { readonly runs: readonly Run[] }> {
   const tried: Run[] = [];
@@ -117,6 +117,7 @@ async function searchCases<Case, Run extends FinishedSeed>(
   const isTolerated = (outcome: Outcome) => looksTolerated(subjects.get(outcome)!, outcome, acceptedFindings);
   const runs = await search(cases.subjectOf(), venue, {
     ...{ seeds, forEvidence, bail, isTolerated },
+    isOneOfMany: earlier !== undefined,
     lacksEvidence(facts) {
       const { outcomes, doubts, mayGrow } = cases.evidenceIn(tried);
       return mayGrow && lacksEvidence(cases.subjectOf(tried.at(-1)), outcomes, { ...facts, doubts });
@@ -134,7 +135,7 @@ async function searchCases<Case, Run extends FinishedSeed>(
     nondeterministic: differencesIn(runs),
     hasBailed: failed.some(({ outcome }) => !isTolerated(outcome)),
     judge(facts) {
-      const { outcomes, doubts } = cases.evidenceIn([...earlier, ...runs]);
+      const { outcomes, doubts } = cases.evidenceIn([...(earlier ?? []), ...runs]);
       // The failures among the earlier runs were all tolerated.
       const areTolerated =
         facts.areTolerated || failed.every(({ outcome }) => hasOnlyWarnings(subject.scenario, outcome));

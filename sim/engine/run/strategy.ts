@@ -27,6 +27,8 @@ export interface Strategy {
   readonly keepsDefaults?: boolean;
   /** The values that it wants. They take the place of drawn ones, and are ignored for settings that the scenario does not leave open. */
   settings?(drawn: DrawnSeed): ChosenSetting[];
+  /** Values that take the place of all others, even of those that the scenario gives. They may only make a run milder. */
+  overrides?(given: Scenario): ChosenSetting[];
   /** The open settings, or sections of them, that its seeds do not draw. */
   readonly undrawn?: readonly string[];
   /**

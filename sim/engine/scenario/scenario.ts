@@ -226,6 +226,7 @@ export interface Changes {
   readonly linux?: LinuxSpec;
   readonly workload?: Partial<WorkloadSpec>;
   readonly nemesis?: Partial<NemesisSpec>;
+  readonly faults?: readonly [];
   readonly durationUs?: number;
   readonly shortRunEvents?: number;
   readonly temporary?: Readonly<Partial<Record<TemporarySetting, true>>>;

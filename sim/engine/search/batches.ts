@@ -39,6 +39,8 @@ export interface WantedSeeds {
   isTolerated?(outcome: Outcome): boolean;
   /** The seeds of all shards, and this one. The search method may replace them with its own. Without this, only `seeds` run. */
   readonly whole?: AskedSeeds | undefined;
+  /** Whether a single seed is only one call of a property, and so was not asked for by name. */
+  readonly isOneOfMany?: boolean;
   /** Whether other machines run the rest of the seeds; see `judgeSweep`. */
   readonly isPart?: boolean;
 }
@@ -160,8 +162,12 @@ export function* batchesOf(
     yield batch([...taken, ...seeds.slice(0, size - taken.length)], further);
   }
 
-  // Somebody who asks for one seed wants only that run.
-  if (outcomes.length > 1 && scenario.nemesis !== undefined && !hasEnded(wanted))
+  // Somebody who asks for one seed wants only that run, and a scenario with an expectation describes particular faults.
+  const isSearch =
+    (outcomes.length > 1 || wanted.isOneOfMany) &&
+    !scenario.regression &&
+    scenario.expect.verdict === 'passed';
+  if (isSearch && !hasEnded(wanted))
     yield* untilNoneIsDue(
       () => calmSeedsAfter(outcomes),
       (seeds) => [batch(seeds)],

@@ -2,8 +2,8 @@
  * Lists every way in which a run can be exempt from a check.
  *
  * An *exemption* drops a violation, or reduces it to a warning. Exemptions only exist for things that happen late or stall, and for a lease that
- * a fault took from its holder. There is none for lost or wrong data, unless the scenario declares it as
- * the design; see `wrong-data.ts`.
+ * a fault took from its holder. There is none for lost or wrong data, apart from the two warnings that
+ * `wrong-data.ts` judges.
  *
  * An *omission* is something that a check does not judge, such as a key that nobody read at the end. The check's result counts its
  * omissions.

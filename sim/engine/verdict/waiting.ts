@@ -9,6 +9,8 @@ import type { ResultEntry } from './results.ts';
 /** A check for which a stage may have to wait. */
 export interface DueCheck {
   readonly timeoutUs: number;
+  /** An earlier time at which it must be looked at, however rare the looks have become. */
+  readonly lookUs?: number;
   look(): CheckLook;
   conclude(entry: ResultEntry): void;
 }
@@ -48,7 +50,9 @@ export function* untilNothingIsPending<Step>(wait: Wait<Step>, due: readonly Due
       open = open.filter(isOpen);
     }
     if (open.length === 0 && !isBusy) return;
-    const usMax = Math.min(...open.map(({ timeoutUs }) => (overdueUs < 0 ? 0 : timeoutUs))) - overdueUs;
+    const nextUsOf = ({ timeoutUs, lookUs = 0 }: DueCheck) =>
+      lookUs > overdueUs ? Math.min(lookUs, timeoutUs) : timeoutUs;
+    const usMax = Math.min(...open.map((check) => (overdueUs < 0 ? 0 : nextUsOf(check)))) - overdueUs;
     invariant(usMax > 0, 'no check is open after its deadline');
     yield wait.advance(usMax);
   }

@@ -6,12 +6,12 @@ import type { Sim } from '../../../sim/testing/simulate/types.ts';
 import { check } from '../../results.ts';
 import { calm, failure, Lab } from '../../testing/simulate/lab.ts';
 
-/** Each copy keeps a value for a minute, and only knows of its own writes. */
+/** Each copy keeps a value for ten seconds, and only knows of its own writes. */
 const neverInvalidated = async (sim: Sim) => {
   const [db] = await sim.machines('db', 1, () => new Map<string, number>());
   return sim.machines('app', 2, () => {
     const kept = new Map<string, { value: unknown; until: number }>();
-    const keep = (key: string, value: unknown) => kept.set(key, { value, until: performance.now() + 60_000 });
+    const keep = (key: string, value: unknown) => kept.set(key, { value, until: performance.now() + 10_000 });
     let queue: Promise<unknown> = Promise.resolve();
     const inTurn = (work: () => Promise<unknown>) => {
       queue = queue.then(work, work);
@@ -38,11 +38,6 @@ describe('a cache that is never invalidated', () => {
 
   test('fails without faults, and is told how to declare that', async () => {
     expect((await failure({ workload: 'cache', ...calm }, neverInvalidated)).message).toContain(advice);
-  });
-
-  test('fails in a calm run if all other runs have had faults', async () => {
-    const { message } = await failure({ workload: 'cache', faults: ['pause'], seeds: 2 }, neverInvalidated);
-    expect(message).toMatch(/seed 1\+calm failed/);
   });
 
   test('passes without a warning if that is its design', async () => {
@@ -74,16 +69,16 @@ describe('a store that ignores overwrites', () => {
       },
     })),
   };
-  const sweep = (workload: object) =>
+  const sweep = (workload: object, more: object = { faults: [] }, seeds = 1) =>
     check(
       {
         protocol,
         duration: '1s',
         workload: { type: 'kv', clients: 1, ...workload },
-        faults: [],
+        ...more,
         checks: [{ converges: 'entries.*' }],
       },
-      { seeds: 1, shrink: false },
+      { seeds, shrink: false },
     );
 
   test('fails without faults, and is told how to declare that', async () => {
@@ -92,6 +87,15 @@ describe('a store that ignores overwrites', () => {
       false,
       expect.stringContaining('give the workload final: writes'),
     ]);
+  });
+
+  test.each([
+    { faults: [], clocks: { skew: '1ms' } },
+    { faults: [], network: { loss: '0.1%' } },
+    { faults: [{ at: '200ms', for: '300ms', pause: { targets: ['n1'] } }] },
+  ])('fails in a calm run if all others have %j', async (more) => {
+    const { ok, outcomes } = await sweep({}, more, 2);
+    expect([ok, outcomes.map(({ seed }) => seed)]).toEqual([false, expect.arrayContaining(['1+calm'])]);
   });
 
   test('passes if that is its design', async () => {

@@ -156,6 +156,7 @@ export class RunChecker {
       let warning: Violation | undefined;
       return {
         timeoutUs: Math.round(1000 * Math.max(timeoutMs, msMin)),
+        lookUs: 1000 * warnsAfterMs + 1,
         look: () => {
           const look = this.#look(check);
           const lastedUs = world.nowUs - Math.max(fromUs, recovery.settledUs);

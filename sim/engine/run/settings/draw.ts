@@ -45,7 +45,10 @@ export function draw(
     ...(replay && { replay }),
   });
 
-  const chosen = drawChosen(given, scaled, seed, catalogue, options, choices);
+  const chosen = replacing(
+    drawChosen(given, scaled, seed, catalogue, options, choices),
+    seed.strategy.overrides?.(given) ?? [],
+  );
   if (driver === undefined) chosen.push(...drawLinuxChoices(given, choices, chosen));
   if (drawsSettings(seed, options) && !seed.strategy.hasSingleFault)
     chosen.push(...drawLockPauses(given, choices));
