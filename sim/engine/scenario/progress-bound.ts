@@ -1,5 +1,5 @@
 /** How long a system may take to serve its clients once the faults are over. */
-import type { CheckSpec } from './scenario.ts';
+import type { CheckSpec, Scenario } from './scenario.ts';
 
 /** The check that sets that bound, and that fails if the final reads or the probes are not served within it. */
 export const progressCheck = 'progress';
@@ -12,6 +12,12 @@ export const progressMsDefault = 3_000;
 
 /** The default time limit for all other systems. It outlasts the usual circuit breakers and reconnection delays of up to half a minute. */
 export const patientProgressMs = 60_000;
+
+/** Like `patientProgressMs`, unless a fault is long: a client that doubles its pauses may sleep for as long again as that has lasted. */
+export function patientMsAfterFaults({ faults, nemesis }: Pick<Scenario, 'faults' | 'nemesis'>): number {
+  const lengthsUs = [...faults, ...(nemesis?.incident?.faults ?? [])].map(({ forUs = 0 }) => forUs);
+  return Math.max(patientProgressMs, ...lengthsUs.map((us) => Math.ceil((1.25 * us) / 1000)));
+}
 
 /** How long to wait for a timeout that cannot be measured, because it is only a constant in the code. Few such timeouts exceed a minute. */
 export const unknownTimeoutUs = 70_000_000;

@@ -2,12 +2,13 @@
 
 import type { Violation } from '../../../check/index.ts';
 import type { Catalogue } from '../../scenario/catalogue/catalogue.ts';
-import { onceSettled } from '../../scenario/catalogue/check-timing.ts';
+import { type CheckTiming, onceSettled } from '../../scenario/catalogue/check-timing.ts';
 import type { Data, DataInvariant } from '../../scenario/catalogue/content.ts';
 import { entryNamedBy } from '../../scenario/hosts.ts';
 import type { Scenario } from '../../scenario/index.ts';
 import { postgresPrimaries } from '../../scenario/invariants.ts';
 import { machineKindOf } from '../../scenario/machines/section.ts';
+import { patientMsAfterFaults } from '../../scenario/progress-bound.ts';
 import type { InvariantSpec } from '../../scenario/scenario.ts';
 import type { CheckLook } from '../../verdict/look.ts';
 import { undecided, violated } from '../../verdict/results.ts';
@@ -54,7 +55,7 @@ interface Watched {
 export class DataInvariants {
   readonly name = check;
   /** Invariants that must hold after the recovery get up to a minute to do so, so that work which is under way can finish. */
-  readonly timing = { ...onceSettled('reads', { settle: 60_000 }), mayBeVolatile: true };
+  readonly timing: CheckTiming;
   readonly #scenario: Scenario;
   readonly #catalogue: Catalogue;
   readonly #world: World;
@@ -63,6 +64,10 @@ export class DataInvariants {
   #sqliteVersion = 0;
 
   constructor(scenario: Scenario, catalogue: Catalogue, world: World) {
+    this.timing = {
+      ...onceSettled('reads', { settle: patientMsAfterFaults(scenario) }),
+      mayBeVolatile: true,
+    };
     this.#scenario = scenario;
     this.#catalogue = catalogue;
     this.#world = world;

@@ -46,7 +46,7 @@ export function draw(
   });
 
   const chosen = replacing(
-    drawChosen(given, scaled, seed, catalogue, options, choices),
+    drawChosen(given, scaled, seed, catalogue, options, choices, measured?.timersUs),
     seed.strategy.overrides?.(given) ?? [],
   );
   if (driver === undefined) chosen.push(...drawLinuxChoices(given, choices, chosen));
@@ -82,6 +82,7 @@ function drawChosen(
   catalogue: Catalogue,
   options: DrawOptions,
   choices: Choices,
+  timersUs: readonly number[] | undefined,
 ): ChosenSetting[] {
   const { strategy } = seed;
   const { contention = [1, 3], allowsIncidents, hasSingleFault, undrawn = [] } = strategy;
@@ -102,7 +103,10 @@ function drawChosen(
   }
   if (given.nemesis?.incidents === undefined || !allowsIncidents || !drawsSettings(seed, options))
     return settings;
-  return [...settings, ...drawIncident(withSettings(given, settings), seed.base, choices, catalogue)];
+  return [
+    ...settings,
+    ...drawIncident(withSettings(given, settings), seed.base, choices, catalogue, timersUs),
+  ];
 }
 
 /** Whether what a seed draws is scaled to the speed of the system, or its faults may wait for a slow start. */

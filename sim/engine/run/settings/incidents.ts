@@ -31,12 +31,16 @@ interface Occasion {
   /** The time until the safety phase would end. */
   readonly leftUs: number;
   readonly nemesis: NemesisSpec;
+  /** The timers of the system, the shortest first. */
+  readonly timersUs: readonly number[];
 }
 
 interface IncidentKind {
   readonly name: string;
   /** Whether a nemesis has the faults that it needs. */
   isAllowed(nemesis: NemesisSpec): boolean;
+  /** Whether it is mostly aimed at programs. Default: at their databases, whose trouble they must cope with. */
+  readonly isForPrograms?: boolean;
   /** A kind of fault that it needs, and that a default nemesis lacks. The seed's nemesis gets it. */
   readonly adds?: NemesisKind;
   draw(occasion: Occasion): Omit<Incident, 'atUs'>;
@@ -64,6 +68,22 @@ const outage: IncidentKind = {
       },
     ],
   }),
+};
+
+/** A lease is often only a comparison with the clock, and is rarely longer than half a minute. */
+const pauseUsMin = 40_000_000;
+/** The other machines work all through a pause, which makes a longer one too costly. */
+const timerUsMax = 300_000_000;
+
+/** A program that is paused goes on as if nothing had happened, although its leases and sessions have run out. */
+const longPause: IncidentKind = {
+  name: 'a long pause',
+  isAllowed: (nemesis) => allowsFault(nemesis, 'pause'),
+  isForPrograms: true,
+  draw({ targets, timersUs }) {
+    const forUs = Math.max(pauseUsMin, Math.ceil(1.25 * (timersUs.findLast((us) => us <= timerUsMax) ?? 0)));
+    return { faults: [{ afterUs: 0, forUs, fault: { kind: 'pause', targets } }] };
+  },
 };
 
 const crashes = 16;
@@ -125,19 +145,20 @@ const slowDisk: IncidentKind = {
  */
 const kinds = [
   ...[crashLoop, outage, slowDisk, badLink, badLink, outage, crashLoop, outage],
-  ...[slowDisk, crashLoop, crashLoop, outage, badLink, badLink, outage, outage],
-  ...[outage, outage, badLink, slowDisk, slowDisk, outage, badLink],
+  ...[slowDisk, crashLoop, crashLoop, outage, longPause, longPause, outage, outage],
+  ...[outage, longPause, badLink, slowDisk, slowDisk, outage, badLink],
 ];
 
 /**
- * Draws the incident of a seed, as a setting. Returns none if the nemesis may not aim at any single server, or lacks the faults for this
- * seed's kind of incident.
+ * Draws the incident of a seed, as a setting. If the nemesis lacks the faults for this seed's kind, a long pause takes its place. Returns
+ * none if it lacks pauses too, or may not aim at any single server.
  */
 export function drawIncident(
   scenario: Scenario,
   seed: string,
   choices: Choices,
   catalogue: Catalogue,
+  timersUs: readonly number[] = [],
 ): ChosenSetting[] {
   const { durationUs } = scenario;
   const nemesis = scenario.nemesis!;
@@ -145,16 +166,18 @@ export function drawIncident(
   const { all, databases } = targetsOf(scenario, catalogue);
   if (all.length === 0) return [];
   const random = choices.stream('draw incident');
-  const kind = kinds[Number(seed) % kinds.length] ?? random.pick(kinds);
-  if (!kind.isAllowed(nemesis)) return [];
-  // What matters most is how programs cope with the trouble of their databases.
-  const target = random.pick(databases.length > 0 && random.chance([3, 4]) ? databases : all);
+  const kind = [kinds[Number(seed) % kinds.length] ?? random.pick(kinds), longPause].find((each) =>
+    each.isAllowed(nemesis),
+  );
+  if (kind === undefined) return [];
+  const favoured = kind.isForPrograms ? all.filter((id) => !databases.includes(id)) : databases;
+  const target = random.pick(favoured.length > 0 && random.chance([3, 4]) ? favoured : all);
   // The system has begun to work by then, and most of the phase is left.
   const atUs = Math.round((durationUs * (100 + random.below(300))) / 1000);
   const storage = allowed.includes('keep') ? 'keep' : allowed[0]!;
   const incident = {
     atUs,
-    ...kind.draw({ random, targets: [target], storage, leftUs: durationUs - atUs, nemesis }),
+    ...kind.draw({ random, targets: [target], storage, leftUs: durationUs - atUs, nemesis, timersUs }),
   };
   const endUs = Math.max(durationUs, ...incident.faults.map(({ afterUs, forUs }) => atUs + afterUs + forUs));
   const { adds } = kind;

@@ -6,7 +6,13 @@ import type { Catalogue } from '../../scenario/catalogue/catalogue.ts';
 import { timingOfCheck } from '../../scenario/catalogue/check-timing.ts';
 import { rounded } from '../../scenario/notation/units.ts';
 import { isOpen } from '../../scenario/open.ts';
-import { progressCheck, progressMsDefault, unknownTimeoutUs } from '../../scenario/progress-bound.ts';
+import {
+  patientMsAfterFaults,
+  patientProgressMs,
+  progressCheck,
+  progressMsDefault,
+  unknownTimeoutUs,
+} from '../../scenario/progress-bound.ts';
 import type { CheckSpec, DrawnScenario, Scenario } from '../../scenario/scenario.ts';
 import { type Calibration, knownTimeouts, weightedTimeouts } from '../profile/calibration.ts';
 import type { Profile } from '../profile/profile.ts';
@@ -43,7 +49,7 @@ export function withTimeToRecover(
   { kind, isBuiltIn: isKnown, calibration }: Profile,
   catalogue: Catalogue,
 ): DrawnScenario {
-  if (calibration === undefined || !isOpen(given, 'recovery')) return drawn;
+  if (calibration === undefined || !isOpen(given, 'recovery')) return withTimeAfterIncident(drawn);
   // Ignore the timers of a user's system, because clients may not depend on them: a timer may be for a chore such as a daily compaction.
   const waits = isKnown ? calibration : { ...calibration, timersUs: [] };
   const ms = Math.round(timeoutUs(drawn, given, waits, isKnown) / 1000);
@@ -69,6 +75,16 @@ export function withTimeToRecover(
     1000 * ms + lastPartFactor * drawn.recoveryUs,
   );
   return { ...drawn, checks, ...(standbyChecks && { standbyChecks }), ...(factor > 1 && { recoveryUs }) };
+}
+
+function withTimeAfterIncident(drawn: DrawnScenario): DrawnScenario {
+  if (drawn.nemesis?.incident === undefined) return drawn;
+  const checks = drawn.checks.map((spec) =>
+    spec.name === progressCheck && spec.options.within === patientProgressMs
+      ? { ...spec, options: { ...spec.options, within: patientMsAfterFaults(drawn) } }
+      : spec,
+  );
+  return { ...drawn, checks };
 }
 
 /**

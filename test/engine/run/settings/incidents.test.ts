@@ -45,7 +45,7 @@ test.each([{}, { assumes: { maxSkew: '1s' } }])(
   'a default sweep with %j has every kind, but most of its seeds have none',
   async (more) => {
     const incidents = await incidentsOf({ ...onStore, ...more });
-    expect(new Set(incidents.map(({ name }) => name)).size).toBe(4);
+    expect(new Set(incidents.map(({ name }) => name)).size).toBe(5);
     expect(incidents.length).toBeLessThan(10);
   },
 );
@@ -59,10 +59,10 @@ test('the nemesis injects each kind that a default sweep draws', async () => {
     const { record } = await runGuarded(scenario, seed, catalogue, { record: 'full' });
     if (record!.faults.some(({ label }) => label === 'incident 1')) injected.add(name);
   }
-  expect(injected.size).toBe(4);
+  expect(injected.size).toBe(5);
 });
 
-test.each([{ faults: ['pause'] }, { every: '1s' }, { lasts: '1s' }, { swarm: false }])(
+test.each([{ faults: ['clock'] }, { every: '1s' }, { lasts: '1s' }, { swarm: false }])(
   'there are none with %j',
   async (nemesis) => {
     expect(await incidentsOf({ nemesis })).toEqual([]);
@@ -77,6 +77,19 @@ test('they keep to the kinds of faults that the file lists', async () => {
   for (const kind of ['kill', 'partition'])
     expect(new Set((await faultsWith(kind)).map((fault) => fault.kind))).toEqual(new Set([kind]));
   expect(await faultsWith('packet')).toContainEqual(expect.objectContaining({ reset: expect.anything() }));
+});
+
+test.each([
+  [1000, 40_000_000],
+  [120_000, 150_000_000],
+])('a pause outlasts a timer of %i ms', async (ms, forUs) => {
+  const folder = projectOf({ 'timer.cjs': `setInterval(() => {}, ${ms});` });
+  const { scenario, catalogue } = await load({
+    machines: { timer: join(folder, 'timer.cjs') },
+    nemesis: { faults: ['pause'] },
+  });
+  const { record } = await runGuarded(scenario, '1', catalogue, { record: 'full' });
+  expect(record!.faults).toMatchObject([{ forUs, fault: { kind: 'pause' } }]);
 });
 
 test('there are none for protocols', async () => {
