@@ -94,7 +94,7 @@ const mildDiskFaults: Partial<Record<FaultVariant, string>> = {
 };
 
 /** Names the variants of a kind, if the name of the whole kind would claim too much. */
-function namesOfKind(kind: FaultKind, variants: ReadonlySet<FaultVariant>): string[] {
+export function namesOfKind(kind: FaultKind, variants: ReadonlySet<FaultVariant>): string[] {
   const actions = (['cancel', 'close'] as const).filter((action) => variants.has(action));
   if (kind === 'client' && actions.length === 1) return [`clients that ${actions[0]}`];
   const ofDisk = [...variants].filter((variant) => variant !== 'cancel' && variant !== 'close').sort();
@@ -121,6 +121,7 @@ export function triedText({ scenario, sweep: { outcomes } }: Result): string {
   const asksForFaults = scenario.nemesis !== undefined || scenario.faults.length > 0;
   if (tried.length === 0) return asksForFaults ? 'No fault had an effect.' : `Tried no faults${where}.`;
   const absent = namesOf((kind) => usualKinds.includes(kind) && !faults.get(kind)?.count);
+  if (String(namesOfKind('disk', variants)) === mildDiskFaults.slow) absent.push('failing disks');
   const single = singleFaultProgress(outcomes);
   const systematic =
     single === undefined

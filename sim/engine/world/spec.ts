@@ -435,7 +435,7 @@ export interface NemesisSpec {
    * three times.
    */
   readonly storage?: readonly Storage[];
-  /** Whether syncs of ordinary programs may fail with `failed-sync`. Set if the file allows crashes, and lists `disk` or no kinds at all. */
+  /** Whether syncs may fail with `failed-sync`. Set if the file allows crashes, and lists `disk` or no kinds at all. */
   readonly failsSyncs?: true;
   /** Whether seeds may draw an incident, and whether it may make the safety phase longer. */
   readonly incidents?: 'any length' | 'within the duration';

@@ -109,6 +109,8 @@ function crashAdvice(thrown: Error | undefined): string[] {
     return [
       'a machine may be down at any moment: write sim.always(handles, (up) => …), which only gets those that are up, or read it in sim.eventually',
     ];
+  if (thrown?.name === 'DiskError')
+    return ['syncs may fail: if the caller is meant to see that, catch the error in the test'];
   return thrown instanceof Crashed
     ? [
         'that call may or may not have taken effect; to go on either way, import Crashed from skerry/sim, and add to the call:',

@@ -256,6 +256,12 @@ async function catalogueOfObjects({ workload, checks }: AnyOptions): Promise<Cat
   return withContractChecks({ catalogue: { ...catalogue, protocols, workloads } }).catalogue;
 }
 
+/** The default faults of objects include failed syncs, which a scenario that lists its kinds cannot ask for alone. */
+const withFailingSyncs = (loaded: Loaded): Loaded => ({
+  ...loaded,
+  scenario: { ...loaded.scenario, nemesis: { ...loaded.scenario.nemesis!, failsSyncs: true } },
+});
+
 /** @throws ScenarioError if the options are invalid */
 export async function loadSystem(location: TestCall, options: AnyOptions): Promise<Loaded> {
   const { faults, checks, workload, scenario, assumes, warnings } = options;
@@ -267,8 +273,10 @@ export async function loadSystem(location: TestCall, options: AnyOptions): Promi
     ...(kinds?.length === 0 ? { faults: [] } : { nemesis: kinds ? { faults: kinds } : {} }),
   };
   const catalogue = scenario === undefined ? await catalogueOfObjects(options) : undefined;
-  const load = async (value: object, given: InputOptions = {}) =>
-    (await loadForTest(location, value, given, catalogue)).loaded;
+  const load = async (value: object, given: InputOptions = {}) => {
+    const { loaded } = await loadForTest(location, value, given, catalogue);
+    return (scenario ?? faults) === undefined ? withFailingSyncs(loaded) : loaded;
+  };
   if (workload !== undefined) {
     const section = typeof workload === 'string' ? { type: workload } : workload;
     return load({

@@ -2,7 +2,7 @@
 
 import { counted } from '../../../reports/numbers.ts';
 import { listed } from '../../../reports/words/faults.ts';
-import { faultNames as faultWords } from '../../../reports/words/pass.ts';
+import { faultNames as faultWords, namesOfKind } from '../../../reports/words/pass.ts';
 import { distinctBy } from '../../check/collections.ts';
 import type { Outcome } from '../../engine/index.ts';
 import { formatDuration } from '../../engine/scenario/index.ts';
@@ -13,11 +13,13 @@ import type { TestRun } from './search.ts';
 const roughly = (us: number): string => formatDuration(us < 1000 ? us : Number(us.toPrecision(2)));
 
 /** What the line needs of a run. A property keeps that for all of its runs. */
-export type TriedRun = Pick<TestRun<unknown>, 'usage'> & Pick<Outcome, 'faults'>;
+export type TriedRun = Pick<TestRun<unknown>, 'usage'> & Pick<Outcome, 'faults' | 'faultVariants'>;
 
 /** Those of the runs that count. */
 export const triedIn = (runs: readonly TestRun<unknown>[]): TriedRun[] =>
-  runs.flatMap(({ usage, outcome, isCutShort }) => (isCutShort ? [] : { usage, faults: outcome.faults }));
+  runs.flatMap(({ usage, outcome, isCutShort }) =>
+    isCutShort ? [] : { usage, faults: outcome.faults, faultVariants: outcome.faultVariants },
+  );
 
 /** @param uncalled the methods of the workload that no client has called */
 export function passText(
@@ -33,7 +35,8 @@ export function passText(
       faults === undefined && kind === 'kill' && !usages.some(({ usesStorage }) => usesStorage);
     return isWaiting ? 'no machine uses storage or disk' : 'none took effect';
   };
-  const tried = faultNames.filter(hasHit).map((kind) => faultWords[kind]);
+  const variants = new Set(runs.flatMap(({ faultVariants = [] }) => faultVariants));
+  const tried = faultNames.filter(hasHit).flatMap((kind) => namesOfKind(kind, variants));
   const untried = [
     ...Map.groupBy(
       faultNames.filter((kind) => !hasHit(kind)),

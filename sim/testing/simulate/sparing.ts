@@ -21,8 +21,12 @@ export class Sparing {
   }
 
   /** By default, code that stores nothing is not meant to survive a crash, and a stand-in is no part of what is tested. */
-  spares({ id, group }: Machine, kind: FaultKind): boolean {
+  spares(machine: Machine, kind: FaultKind): boolean {
+    const { id, group } = machine;
     if (this.#without.get(group)?.includes(kind)) return true;
+    // The only default fault of disks is that syncs fail, which ends with a reboot.
+    if (this.#hasDefaultFaults && kind === 'disk')
+      return !this.#world.disks.syncingHosts.has(id) || this.#without.get(group)?.includes('kill') === true;
     if (!this.#hasDefaultFaults || (kind !== 'kill' && kind !== 'clock')) return false;
     return (kind === 'kill' && !this.usesStorage) || (this.#machines.has(id) && this.#isStandIn(group));
   }

@@ -11,7 +11,6 @@ import { faultList, nemesis as nemesisSection } from '../faults/nemesis.ts';
 import { assumptionsOf, guaranteesOf } from '../guarantees.ts';
 import { serverCount } from '../hosts.ts';
 import { systemKindOf } from '../kind.ts';
-import { runsPrograms } from '../linux.ts';
 import { isMaelstromNode, soleProtocol } from '../machines/spec.ts';
 import { sparesDefault } from '../open.ts';
 import { withOperatorFaults } from '../operator.ts';
@@ -56,7 +55,10 @@ export function withDefaults(
     );
   // With several roles, all servers recover by default, because a majority of all servers might not include any machine of some role.
   const roles = Object.keys(catalogue.protocols.get(protocol)?.roles ?? {});
-  return withAssumptions(withToleratedFaults(sections, written, parts[0]), written, roles.length > 1);
+  const tolerant = withToleratedFaults(sections, written, parts[0]);
+  // The built-in protocols have scenarios of their own for failing disks.
+  const failing = isBuiltIn(sections, catalogue) ? tolerant : withFailedSyncs(tolerant, written);
+  return withAssumptions(failing, written, roles.length > 1);
 }
 
 const withOperator = (sections: Sections): Sections =>
@@ -107,15 +109,15 @@ function forAnySystem(sections: Sections, written: DataMap, { workloads }: Catal
 }
 
 /**
- * Lets syncs of programs fail, if the file lists `disk` or leaves the kinds of faults open. Like a torn power failure, that can leave a hole
+ * Lets syncs fail, if the file lists `disk` or leaves the kinds of faults open. Like a torn power failure, that can leave a hole
  * in a file. The machine reboots afterwards, so the file must also allow crashes.
  */
 function withFailedSyncs(sections: Sections, written: DataMap): Sections {
-  const { nemesis, machines = {}, assumes: assumed } = sections;
+  const { nemesis, assumes: assumed } = sections;
   const given = isMap(written.nemesis) ? written.nemesis : {};
   const isDefault = !('faults' in given) && given.swarm !== false && !assumed?.synchrony;
   const mayTear = nemesis?.storage?.includes('torn') ?? true;
-  if (nemesis === undefined || !runsPrograms(machines)) return sections;
+  if (nemesis === undefined) return sections;
   if (!allowsFault(nemesis, 'kill') || sections.without?.includes('kill')) return sections;
   if (!(isDefault && mayTear) && !allowsFault(nemesis, 'disk')) return sections;
   return { ...sections, nemesis: { ...nemesis, failsSyncs: true } };

@@ -97,7 +97,7 @@ export const build = {
     factor: 1,
   }),
 
-  /** The syncs of an ordinary program fail. It has started again by the end of the fault. */
+  /** The syncs of a program fail. It has started again by the end of the fault. */
   failedSyncs: ({ id }: Machine): Fault => ({ kind: 'disk', targets: [id], shape: 'failed-sync' }),
 
   /** Has a client cancel the calls that it waits for, or close. */

@@ -137,6 +137,14 @@ export const aimedFaults: readonly AimedFault[] = [
   },
   { name: 'wrong clock', at: [...messages, 'operation'], weight: 1, ...drawnForTests('clock') },
   { name: 'faulty disk', at: ['write'], weight: 1, ...drawnForTests('disk') },
+  {
+    name: 'failed syncs',
+    needs: ['disk', 'failed-sync'],
+    at: ['write'],
+    weight: 2,
+    only: ['tests'],
+    build: ({ victim }) => build.failedSyncs(victim),
+  },
 ];
 
 export const aimedFaultsFor = (user: TableUser): AimedFault[] =>

@@ -61,8 +61,9 @@ export class StepFaultChooser implements FaultChooser {
   /** How often each kind of step has occurred, whatever its machines are. */
   readonly #seen = new Map<unknown, number>();
 
-  /** @param allowed the kinds to choose from, as far as the nemesis has them */
-  constructor({ world, nemesis, given }: NemesisRun, random: RandomStream, allowed: readonly FaultKind[]) {
+  /** @param listed the kinds to choose from, as far as the nemesis has them */
+  constructor({ world, nemesis, given }: NemesisRun, random: RandomStream, listed: readonly FaultKind[]) {
+    const allowed = nemesis.spec.failsSyncs ? [...listed, 'disk' as const] : listed;
     [this.#random, this.#nemesis, this.#lengthsUs] = [random, nemesis, watchTestLengths(world)];
     [this.#odds, this.#slope, this.#kindCount] = [
       random.pick(firstOdds),

@@ -162,13 +162,18 @@ export class SimulatedDisk implements Disk {
 
   /** Performs a sync. What readers see when it starts becomes durable when it ends. */
   #sync(method: 'sync' | 'syncNames', file: string): Promise<void> {
+    const [{ machine }, files] = [this.#incarnation, this.#files];
+    const hasChanges = method === 'sync' && files.isDirty(file);
+    if (hasChanges && !machine.sharesDisk) machine.world.disks.syncingHosts.add(machine.id);
     if (!this.#incarnation.effect(method)) return neverSettles();
-    this.#incarnation.machine.world.disks.syncs += 1;
-    const files = this.#files;
+    machine.world.disks.syncs += 1;
     const end = method === 'sync' ? files.beginSync(file) : files.beginSyncNames();
     const lies =
-      this.#faults.length > 0 && this.#lies(method === 'sync' ? files.isDirty(file) : !files.namesAreDurable);
-    return this.#begin<void>('sync', method, file).wait((error) => {
+      this.#faults.length > 0 && this.#lies(method === 'sync' ? hasChanges : !files.namesAreDurable);
+    return this.#begin<void>('sync', method, file).wait((refused) => {
+      const failed = hasChanges ? this.immediate.failureToWriteBack(file) : undefined;
+      if (failed !== undefined) this.#incarnation.diskTrouble.syncFailed(failed);
+      const error = refused ?? failed;
       end(error === undefined ? (lies ? 'lies' : 'honest') : 'fails');
       throwIfFailed(error);
       for (const fault of this.#faults) fault.afterSync?.();

@@ -120,9 +120,7 @@ export class ImmediateDisk {
     const ends = [files.beginSync(name, range), files.beginSyncNames()];
     return () => {
       const error =
-        hasChanges && this.#faults.some((fault) => fault.failsToWriteBack?.())
-          ? this.#ioError('sync', name)
-          : this.failure('sync', 'sync', name);
+        (hasChanges ? this.failureToWriteBack(name) : undefined) ?? this.failure('sync', 'sync', name);
       const lies = error === undefined && this.#faults.some((fault) => fault.lies?.(isDirty));
       for (const end of ends) end(error !== undefined ? 'fails' : lies ? 'lies' : 'honest');
       const hasMissedFailure = file !== undefined && cursor !== undefined && catchUp(cursor, file);
@@ -132,6 +130,11 @@ export class ImmediateDisk {
       this.#incarnation.diskTrouble.syncFailed(reported);
       throw reported;
     };
+  }
+
+  /** The error of a sync that has changes to write, if the fault `failed-sync` makes it fail. */
+  failureToWriteBack(name: string): DiskError | undefined {
+    return this.#faults.some((fault) => fault.failsToWriteBack?.()) ? this.#ioError('sync', name) : undefined;
   }
 
   /** The error of an operation that a fault makes fail. */

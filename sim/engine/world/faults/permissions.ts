@@ -20,7 +20,12 @@ const groups: readonly Targets[] = ['minority', 'majority', 'all'];
 export const anyServer: readonly Targets[] = ['one', 'ring', ...groups];
 
 /** Whether a nemesis has faults of this kind, and does not restrict them to other variants. */
-export function allowsFault({ faults }: PermittedSpec, kind: FaultKind, variant?: string): boolean {
+export function allowsFault(
+  { faults, failsSyncs }: PermittedSpec,
+  kind: FaultKind,
+  variant?: string,
+): boolean {
+  if (variant === 'failed-sync') return failsSyncs === true;
   const allowed = faults.find((entry) => entry.kind === kind);
   return allowed !== undefined && (variant === undefined || (allowed.variants?.includes(variant) ?? true));
 }

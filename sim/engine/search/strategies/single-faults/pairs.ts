@@ -51,11 +51,7 @@ function isAllowed(pair: Pair, given: Scenario): boolean {
   const isSplit =
     needs[1] === 'bridge' &&
     victimsOf(pair).filter((role) => !isClientRole(role)).length === serverCount(given);
-  const hasFault =
-    pair.fault === failedSync
-      ? given.nemesis!.failsSyncs
-      : isAdded || allowsFault(given.nemesis!, needs[0], isSplit ? 'halves' : needs[1]);
-  if (!hasFault) return false;
+  if (!isAdded && !allowsFault(given.nemesis!, needs[0], isSplit ? 'halves' : needs[1])) return false;
   if (target === 'all') return serverCount(given) > 1 && mayCrashSeveral(given);
   if (!victimsOf(pair).some(isClientRole)) return true;
   // A client may exit after a failed sync, which would end the sweep.
