@@ -98,7 +98,10 @@ test.each([
 });
 
 test.each([
-  [['slow'], 'Tried slow disks.'],
+  [
+    ['slow'],
+    'Tried slow disks. Not tried: crashes, pauses, partitions, unreliable links, clock errors and failing disks.',
+  ],
   [['slow', 'failed-sync'], 'Tried failed syncs and slow disks.'],
   [['slow', 'io-error'], 'Tried disk faults.'],
 ] as const)('the mild disk faults are not passed off as all of them: %j', (faultVariants, text) => {

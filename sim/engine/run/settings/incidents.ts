@@ -81,8 +81,25 @@ const longPause: IncidentKind = {
   isAllowed: (nemesis) => allowsFault(nemesis, 'pause'),
   isForPrograms: true,
   draw({ targets, timersUs }) {
-    const forUs = Math.max(pauseUsMin, Math.ceil(1.25 * (timersUs.findLast((us) => us <= timerUsMax) ?? 0)));
-    return { faults: [{ afterUs: 0, forUs, fault: { kind: 'pause', targets } }] };
+    const outlasting = (factor: number, usMax: number) =>
+      Math.ceil(factor * (timersUs.findLast((us) => us <= usMax) ?? 0));
+    // A lease is often renewed twice in its life. Code may take a far longer gap for a sleep of its computer, and forgive that.
+    const firstUs = outlasting(2.5, pauseUsMin / 4);
+    const fault = { kind: 'pause', targets } as const;
+    const second = { afterUs: 2 * firstUs, forUs: Math.max(pauseUsMin, outlasting(1.25, timerUsMax)), fault };
+    return { faults: firstUs > 0 ? [{ afterUs: 0, forUs: firstUs, fault }, second] : [second] };
+  },
+};
+
+/** Nothing tells the clients that their connections are gone, and no later fault happens to reset them. */
+const powerFailure: IncidentKind = {
+  name: 'a power failure',
+  isAllowed: (nemesis) => mayKill(nemesis) && (nemesis.storage?.includes('lose-unsynced') ?? true),
+  draw({ random, targets }) {
+    const fault = { kind: 'kill', targets, storage: 'lose-unsynced' } as const;
+    // A client may have to be idle or waiting at that moment, so there are several, with time to connect again in between.
+    const startsUs = [0, 10_000_000, 20_000_000];
+    return { faults: startsUs.map((afterUs) => ({ afterUs, forUs: 1 + random.below(1_000_000), fault })) };
   },
 };
 
@@ -140,13 +157,13 @@ const slowDisk: IncidentKind = {
 
 /**
  * A numbered seed gets the kind at its number, modulo the length of this list. Seeds also cycle through the search strategies, of which
- * only the first and the third allow incidents. The list is ordered so that the first 20 seeds cover every kind with any cycle of four to
+ * only the first and the third allow incidents. The list is ordered so that the first 21 seeds cover every kind with any cycle of four to
  * nine strategies.
  */
 const kinds = [
   ...[crashLoop, outage, slowDisk, badLink, badLink, outage, crashLoop, outage],
-  ...[slowDisk, crashLoop, crashLoop, outage, longPause, longPause, outage, outage],
-  ...[outage, longPause, badLink, slowDisk, slowDisk, outage, badLink],
+  ...[slowDisk, crashLoop, crashLoop, powerFailure, longPause, longPause, outage, powerFailure],
+  ...[outage, longPause, badLink, slowDisk, slowDisk, powerFailure, badLink],
 ];
 
 /**

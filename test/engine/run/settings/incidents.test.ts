@@ -45,7 +45,7 @@ test.each([{}, { assumes: { maxSkew: '1s' } }])(
   'a default sweep with %j has every kind, but most of its seeds have none',
   async (more) => {
     const incidents = await incidentsOf({ ...onStore, ...more });
-    expect(new Set(incidents.map(({ name }) => name)).size).toBe(5);
+    expect(new Set(incidents.map(({ name }) => name)).size).toBe(6);
     expect(incidents.length).toBeLessThan(10);
   },
 );
@@ -59,7 +59,7 @@ test('the nemesis injects each kind that a default sweep draws', async () => {
     const { record } = await runGuarded(scenario, seed, catalogue, { record: 'full' });
     if (record!.faults.some(({ label }) => label === 'incident 1')) injected.add(name);
   }
-  expect(injected.size).toBe(5);
+  expect(injected.size).toBe(6);
 });
 
 test.each([{ faults: ['clock'] }, { every: '1s' }, { lasts: '1s' }, { swarm: false }])(
@@ -80,16 +80,16 @@ test('they keep to the kinds of faults that the file lists', async () => {
 });
 
 test.each([
-  [1000, 40_000_000],
-  [120_000, 150_000_000],
-])('a pause outlasts a timer of %i ms', async (ms, forUs) => {
+  [1000, [2_500_000, 40_000_000]],
+  [120_000, [150_000_000]],
+])('a pause outlasts a timer of %i ms', async (ms, lengthsUs) => {
   const folder = projectOf({ 'timer.cjs': `setInterval(() => {}, ${ms});` });
   const { scenario, catalogue } = await load({
     machines: { timer: join(folder, 'timer.cjs') },
     nemesis: { faults: ['pause'] },
   });
   const { record } = await runGuarded(scenario, '1', catalogue, { record: 'full' });
-  expect(record!.faults).toMatchObject([{ forUs, fault: { kind: 'pause' } }]);
+  expect(record!.faults).toMatchObject(lengthsUs.map((forUs) => ({ forUs, fault: { kind: 'pause' } })));
 });
 
 test('there are none for protocols', async () => {
