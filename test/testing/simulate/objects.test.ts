@@ -323,6 +323,32 @@ describe('messages', () => {
     expect(most).toBe(isRepeated ? 2 : 1);
   });
 
+  test('messages that wait on a link may arrive in one turn, or one by one', async () => {
+    const sizes = new Set<number>();
+    await passes({ faults: [], seeds: 12 }, async (sim) => {
+      const [sender, receiver] = await sim.machines('n', 2, (m) => {
+        let [peer, inTurn]: [PeerLink | undefined, number] = [undefined, 0];
+        m.links((link) => {
+          peer = link;
+          link.onMessage(() => {
+            if (inTurn++ > 0) return;
+            queueMicrotask(() => {
+              sizes.add(inTurn);
+              inTurn = 0;
+            });
+          });
+        });
+        return { tell: () => peer!.send('hello') };
+      });
+      const pause = sim.pause(receiver);
+      await Promise.all([sender.tell(), sender.tell()]);
+      await sim.sleep('100ms');
+      pause.heal();
+      await sim.sleep('100ms');
+    });
+    expect(sizes).toEqual(new Set([1, 2]));
+  });
+
   test('a link delivers a prefix of what was sent, and is opened again after it has ended', async () => {
     let reopened = 0;
     await passes({ faults: ['packet', 'partition'], seeds: 40 }, async (sim) => {

@@ -22,6 +22,7 @@ interface Listener {
 /** An idle connection ends about three seconds after the other machine has become unreachable. */
 const keepAlive = { idleUs: 2_000_000, intervalUs: 250_000, probes: 3 };
 const connectRetries = 1;
+const burstOdds = [1, 2] as const;
 
 export class LinkEnd extends MessageConnection {
   readonly #listeners: ReadonlyMap<number, Listener>;
@@ -78,7 +79,13 @@ export class LinkEnd extends MessageConnection {
 
   protected override deliver(packet: Packet): boolean {
     this.path.context.dispatcher.arrived(packet);
-    return this.#tell(() => this.#handler.received(packet));
+    // Like a library that reads one chunk of bytes, a link may hand over all the messages that wait, with no microtask in between.
+    const isBurst = this.hasUnread && this.path.context.choices.chance(burstOdds, 'link burst');
+    const others = isBurst ? this.takeUnread() : [];
+    for (const other of others) this.path.context.dispatcher.arrived(other);
+    return this.#tell(() => {
+      for (const each of [packet, ...others]) this.#handler.received(each);
+    });
   }
 
   protected override ended(): boolean {

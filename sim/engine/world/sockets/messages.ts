@@ -102,6 +102,14 @@ export class MessageConnection extends Tcp implements CallConnection {
     return this.deliver(packet);
   }
 
+  protected get hasUnread(): boolean {
+    return this.#unread.length > 0;
+  }
+
+  protected takeUnread(): Packet[] {
+    return this.#unread.splice(0);
+  }
+
   /** Gives the program a message. Returns false if none of its code ran. */
   protected deliver(packet: Packet): boolean {
     return this.path.context.dispatcher.receive(packet);
