@@ -10,6 +10,7 @@ import { runFully } from '../sweep/runner/one-run.ts';
 import { callingThread } from '../sweep/runner/perform.ts';
 import { print } from './exits.ts';
 import type { TestLocation } from './location.ts';
+import { withoutSeed } from './test-names.ts';
 
 /** Where vitest and jest keep their `expect`. */
 const runners = globalThis as Record<PropertyKey, unknown>;
@@ -19,7 +20,7 @@ type Expect = { getState?(): { currentTestName?: string } } | undefined;
 export function identifyTest({ file = '', frames = [] }: TestLocation): string {
   const expect = (runners[Symbol.for('expect-global')] ?? runners.expect) as Expect;
   const where = whereIn(framesOf(frames[0] ?? ''));
-  return `${file} > ${expect?.getState?.().currentTestName ?? (where && locationText(where))}`;
+  return withoutSeed(`${file} > ${expect?.getState?.().currentTestName ?? (where && locationText(where))}`);
 }
 
 type Environment = Readonly<Record<string, string | undefined>>;

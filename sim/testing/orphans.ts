@@ -5,7 +5,7 @@ import type { CurrentTest } from './current-test.ts';
 import { warnOnce } from './exits.ts';
 import { ScenarioError } from './input.ts';
 import type { SavedFailures } from './saved-failures.ts';
-import { namesCalledIn } from './test-names.ts';
+import { namesCalledIn, withoutSeed } from './test-names.ts';
 
 /** With one of these flags, `node:test` does not call the other tests. */
 const filters = /^--test-(only|name-pattern|skip-pattern|rerun-failures)/;
@@ -22,7 +22,7 @@ const awaited = new Set<string>();
 export function reportOrphans(test: CurrentTest, saved: SavedFailures<unknown>): void {
   const { file, siblings } = test;
   const problemsWith = (names: readonly string[], isMentioned?: (title: string) => boolean) =>
-    saved.orphans([...names, ...namesCalledIn(file)], isMentioned).map(
+    saved.orphans([...names.map(withoutSeed), ...namesCalledIn(file)], isMentioned).map(
       (name) =>
         ({
           file: saved.file,

@@ -12,7 +12,7 @@ import { readSource } from '../sandbox/modules/whole-file.ts';
 import type { CurrentTest } from './current-test.ts';
 import { type DrawnValues, type Draws, isArbitrary } from './draws.ts';
 import { ScenarioError } from './input.ts';
-import { namelessTest, withoutNumber } from './test-names.ts';
+import { namelessTest, withoutNumber, withoutSeed } from './test-names.ts';
 
 /** All that it takes to repeat a run. */
 export interface TestCase<Plan> {
@@ -43,6 +43,14 @@ const hashMarkOf = (name: string): string => ` #${sha256(name).slice(0, 8)}`;
 const keyIn = (all: Tests<unknown>, name: string): string =>
   Object.keys(all).find((key) => key.endsWith(hashMarkOf(name))) ?? name;
 
+/** Release 0.1.0 made a new entry for each seed in the title of a `test.prop`. */
+function byStableName<Plan>(stored: Tests<Plan>): Tests<Plan> {
+  const all: Tests<Plan> = Object.create(null);
+  for (const [key, failures] of Object.entries(stored))
+    all[withoutSeed(key)] = [...failures, ...(all[withoutSeed(key)] ?? [])];
+  return all;
+}
+
 const StoredTests = z.record(
   z.string(),
   z.array(
@@ -66,7 +74,7 @@ export const identityOf = (options: unknown): string =>
       : value;
   });
 
-/** Older failures of a test are dropped. */
+/** Older failures of a test are dropped, except those of release 0.1.0, whose merged entries may have more. */
 const failuresMax = 10;
 
 export class SavedFailures<Plan> {
@@ -183,7 +191,7 @@ export class SavedFailures<Plan> {
       drawn,
       plan,
     };
-    all[key] = [saved, ...others].slice(0, failuresMax);
+    all[key] = [saved, ...others].filter(({ isOwn }, at) => at < failuresMax || !isOwn);
     try {
       mkdirSync(dirname(this.file), { recursive: true });
       // A runner may end the process at any moment.
@@ -229,7 +237,7 @@ export class SavedFailures<Plan> {
     const newer = newerFormat(format, schema);
     if (newer !== undefined) throw new ScenarioError([{ ...problem, ...newer }]);
     const all = format === schema ? tests : stored;
-    if (StoredTests.safeParse(all).success) return Object.assign(Object.create(null), all);
+    if (StoredTests.safeParse(all).success) return byStableName(all as Tests<Plan>);
     throw new ScenarioError([
       {
         ...problem,

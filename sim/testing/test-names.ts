@@ -39,6 +39,9 @@ export const namelessTest = 'a test';
 
 export const withoutNumber = (name: string): string => name.replace(/ \(\d+\)$/, '');
 
+/** `test.prop` of fast-check adds its random seed to the title, which would make it another test in each run. */
+export const withoutSeed = (name: string): string => name.replace(/ \(with seed=-?\d+\)(?=( \(\d+\))?$)/, '');
+
 /**
  * @param frames the stack of the call
  * @param formerlyTold the name that `expect` tells, which is all that release 0.1.0 asked a runner for
@@ -51,9 +54,9 @@ export function namesOf(
 ): TestNames {
   // The outermost line in the file is that of the test, even if it calls through a helper.
   const outermost = frames.findLast((frame) => whereIn(framesOf(frame))?.file === file) ?? frames[0];
-  const name = told?.name ?? titleBefore(outermost, titleOfTestOrTable);
+  const name = withoutSeed(told?.name ?? titleBefore(outermost, titleOfTestOrTable));
   const caller = { test: told?.identity ?? (isCalledByProperty() ? outermost : {}), line: frames[0] };
-  const formerName = formerlyTold ?? titleBefore(frames[0], titleOfTest);
+  const formerName = withoutSeed(formerlyTold ?? titleBefore(frames[0], titleOfTest));
   const callers = callersOf(byName, file, name, caller);
   const formerLines = [...new Set(callersOf(byFormerName, file, formerName, caller).map(({ line }) => line))];
   return {

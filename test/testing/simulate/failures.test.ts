@@ -230,6 +230,23 @@ describe('a failure', () => {
     expect(lab.saved[0]!.plan.faults).toHaveLength(1);
   });
 
+  test('is found whatever seed test.prop has put in the title (with seed=-5)', async () => {
+    const lab = new Lab();
+    await lab.failure(calm, () => expect.fail());
+    const stored = () => JSON.parse(readFileSync(lab.file, 'utf8')).tests;
+    const [name] = Object.keys(stored());
+    expect(name).toMatch(/title$/);
+    const { isOwn: _, ...old } = lab.saved[0]!;
+    const entries = Array.from({ length: 12 }, (_, at) => [
+      `${name} (with seed=${at})`,
+      [{ ...old, seed: `7${at}` }],
+    ]);
+    writeFileSync(lab.file, JSON.stringify(Object.fromEntries(entries)));
+    let runs = 0;
+    await lab.failure(calm, () => expect(++runs).toBeLessThanOrEqual(12));
+    expect(stored()).toEqual({ [name!]: expect.objectContaining({ length: 13 }) });
+  });
+
   test('in a damaged file is not ignored', async () => {
     const lab = new Lab();
     await lab.failure({}, additions('add', true));
