@@ -38,6 +38,8 @@ export interface SavedFailure<Plan> extends TestCase<Plan> {
 /** The failures of each test. */
 type Tests<Plan> = Record<string, SavedFailure<Plan>[]>;
 
+const textOf = ({ seed, drawn, plan }: TestCase<unknown>): string => JSON.stringify([seed, drawn, plan]);
+
 const hashMarkOf = (name: string): string => ` #${sha256(name).slice(0, 8)}`;
 
 const keyIn = (all: Tests<unknown>, name: string): string =>
@@ -86,7 +88,8 @@ export class SavedFailures<Plan> {
   readonly #formerName: string;
   readonly #isFromSource: boolean;
   readonly #options: string;
-  #hasAdded = false;
+  /** The failures that the test had before this object saved any. */
+  #earlier: SavedFailure<Plan>[] | undefined;
 
   /** @param options the identity of those of the test */
   constructor({ file, name, formerName, isFromSource }: CurrentTest, options: string) {
@@ -172,16 +175,17 @@ export class SavedFailures<Plan> {
         );
   }
 
-  /** @param replaces whether it takes the place of the latest failure. Default: if that was saved through this object */
-  save(
-    { seed, drawn, plan }: TestCase<Plan>,
-    values: readonly string[],
-    error: string,
-    replaces = false,
-  ): void {
+  /**
+   * It takes the place of an equal failure, and of the one that was last saved through this object.
+   * @param replaced a further one whose place it takes
+   */
+  save(testCase: TestCase<Plan>, values: readonly string[], error: string, replaced = testCase): void {
+    const { seed, drawn, plan } = testCase;
     const all = this.#readAll();
     const key = keyIn(all, this.#name);
-    const others = (all[key] ?? []).slice(replaces || this.#hasAdded ? 1 : 0);
+    this.#earlier ??= all[key] ?? [];
+    const gone = [testCase, replaced].map(textOf);
+    const others = this.#earlier.filter((each) => !gone.includes(textOf(unmasked(each, dirname(this.file)))));
     const saved = {
       error: masked(error).split('\n')[0]!.slice(0, 200),
       options: this.#options,
@@ -200,7 +204,6 @@ export class SavedFailures<Plan> {
         `${JSON.stringify({ schema, tests: this.#masked(all) }, null, 1)}\n`,
       );
       renameSync(`${this.file}.${process.pid}`, this.file);
-      this.#hasAdded = true;
     } catch (cause) {
       this.problem = `it could not be saved: ${(cause as Error).message}`;
     }

@@ -45,7 +45,8 @@ export class SimulatedTest<Plan> implements Cases<TestCase<Plan>, TestRun<Plan>>
   /** Whether the test has yet to be tried out, and one of its seeds to be repeated. A property does that in its first call. */
   readonly #isFirst: boolean;
   #trial: Promise<void> | undefined;
-  readonly #replayed = new Set<TestRun<Plan>>();
+  /** The runs of saved failures, each with its failure. */
+  readonly #replayed = new Map<TestRun<Plan>, TestCase<Plan>>();
   /** By the outcome of its finding: what makes the error for a failure that has been examined. */
   readonly #errors = new Map<Outcome, () => Error>();
 
@@ -183,7 +184,7 @@ export class SimulatedTest<Plan> implements Cases<TestCase<Plan>, TestRun<Plan>>
     const { search, saved, warn } = this.#parts;
     // A property has other values in each call, so it cannot expect the run that it has saved.
     const run = await (this.#property ? this.#run(testCase) : search.run(testCase, 'full'));
-    this.#replayed.add(run);
+    this.#replayed.set(run, testCase);
     if (this.#property === undefined && !run.hasFailed)
       for (const text of saved.doubtsAbout(
         testCase as SavedFailure<Plan>,
@@ -262,9 +263,9 @@ export class SimulatedTest<Plan> implements Cases<TestCase<Plan>, TestRun<Plan>>
   /** Saves a failure, and then each smaller one. One that looks accepted is only saved if it turns out to be another bug. */
   async #shrink(failed: TestRun<Plan>): Promise<Finding> {
     const { search, saved, runner, location, loaded, acceptedFindings } = this.#parts;
-    const replacesSaved = this.#replayed.has(failed) || this.#property?.failure !== undefined;
+    const replaced = this.#property?.failure ?? this.#replayed.get(failed);
     const save = ({ testCase, draws, outcome }: Pick<TestRun<Plan>, 'testCase' | 'draws' | 'outcome'>) =>
-      saved.save(testCase, draws.generatedTexts, outcome.violations[0]!.message, replacesSaved);
+      saved.save(testCase, draws.generatedTexts, outcome.violations[0]!.message, replaced);
     const isKnown = ({ outcome }: TestRun<Plan>) => looksTolerated(loaded, outcome, acceptedFindings);
     const onGain = isKnown(failed) ? () => {} : save;
     onGain(failed);

@@ -228,6 +228,8 @@ describe('a failure', () => {
     const lab = new Lab();
     expect((await lab.failure({}, additions('add', true))).message).toContain('This run needs');
     expect(lab.saved[0]!.plan.faults).toHaveLength(1);
+    await lab.failure({}, additions('add', true));
+    expect(lab.saved).toHaveLength(1);
   });
 
   test('is found whatever seed test.prop has put in the title (with seed=-5)', async () => {
