@@ -33,7 +33,8 @@ export class Survivors {
 
   /** To be called at each boot. */
   watch(running: RunningObject): void {
-    running.owner.whenReady(() => this.#noteBuilt(running.owner));
+    // If this boot is killed before it has built anything, the task runs after the next one.
+    running.owner.whenReady((ready) => ready === running && this.#noteBuilt(running.owner));
     void running.incarnation.ended.then(
       () => this.#isBlackout && this.#blackoutsUs.push(this.#run.world.nowUs),
     );

@@ -76,6 +76,21 @@ describe('a pass warns', () => {
     ).toEqual([]);
   });
 
+  test('of nothing if a machine is killed again while it boots', async () => {
+    const body = async (sim: Sim) => {
+      const nodes = await sim.machines(
+        'n',
+        1,
+        () => new Promise<object>((resolve) => setTimeout(resolve, 100, new Map())),
+      );
+      for (const ms of [50, 500]) {
+        sim.kill(nodes).heal();
+        await sim.sleep(ms);
+      }
+    };
+    expect(await warningsOf(calm, body)).toEqual([]);
+  });
+
   test('that no message was sent, unless it has no faults of the network', async () => {
     const body = async (sim: Sim) => (await sim.machines('n', 1, () => ({ get: () => 1 })))[0].get();
     expect(await warningsOf({}, body)).toEqual([expect.stringContaining('no message')]);
