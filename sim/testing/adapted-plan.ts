@@ -1,59 +1,51 @@
 /** Lets a failure that was saved under other options run under those that its test has now. */
-import type { OptionValues } from '../../protocols/options.ts';
 import type { Scenario } from '../engine/index.ts';
-import { restartsAll } from '../engine/scenario/catalogue/stall.ts';
-import { hostsOf } from '../engine/scenario/hosts.ts';
+import { clientIds, hostsOf } from '../engine/scenario/hosts.ts';
 import { systemOf } from '../engine/scenario/machines/system.ts';
-import { isOpen } from '../engine/scenario/open.ts';
-import { allowsVariantsOf } from '../engine/world/faults/permissions.ts';
-import type { Fault } from '../engine/world/spec.ts';
 import type { Loaded } from '../sweep/load/load.ts';
+import { forbiddenInPlan, varies } from './permitted-faults.ts';
 import type { TestCase } from './saved-failures.ts';
 
-/**
- * Says which of these faults a scenario no longer has, if any.
- * @param servers decide whether a partition has halves or a bridge
- */
-export function forbiddenIn(
-  faults: readonly { readonly fault: Fault }[],
-  { nemesis, faults: listed }: Scenario,
-  servers: string[] = [],
-): string | undefined {
-  const isAllowed = (fault: Fault) =>
-    listed.some((line) => line.fault.kind === fault.kind) ||
-    (nemesis !== undefined && allowsVariantsOf(nemesis, fault, { servers }));
-  const forbidden = faults.find(({ fault }) => !isAllowed(fault));
-  return forbidden && `needs the fault ${forbidden.fault.kind}, which the test no longer has in that form`;
-}
-
-const finalRestart = { fault: { kind: 'kill', targets: 'all', storage: 'keep' } } as const;
+export { forbiddenIn } from './permitted-faults.ts';
 
 /**
- * The plan keeps its faults, its operations and its timing. The system, and what is expected of it, are what the test says now.
+ * The plan keeps its faults, its operations, and the settings that are still left to the seed. The system, the other settings, and what
+ * is expected are what the test says now.
  * @returns the plan, or why it cannot run
  */
 function adaptedPlan(plan: Scenario, { scenario: now, catalogue }: Loaded): Scenario | string {
   if (plan.workload?.type !== now.workload.type) return 'was found with another workload, or with none';
-  if (now.assumes !== undefined && JSON.stringify(plan.assumes) !== JSON.stringify(now.assumes))
-    return 'was found under other assumptions';
-  const merged = (section: string, saved: OptionValues, given: OptionValues) => ({
+  if (now.assumes?.sequentialClients && plan.workload.script?.some(({ overlaps }) => overlaps))
+    return 'needs a client that makes several calls at once, which the test no longer has';
+  const system = systemOf(now, catalogue);
+  const hosts = [...hostsOf(system, plan).servers.map(({ id }) => id), ...clientIds(plan.workload.clients)];
+  const { links, regions = {} } = now.network;
+  const linked = [...links.flatMap(({ from, to }) => [from, to]), ...Object.values(regions).flat()];
+  const missing = linked.find((id) => !hosts.includes(id));
+  if (missing !== undefined) return `was found without ${missing}, which the network of the test now has`;
+
+  const stillVaried = (saved: object, pathOf: (name: string) => string) =>
+    Object.fromEntries(Object.entries(saved).filter(([name]) => varies(now, pathOf(name))));
+  const merged = (section: string, saved: object, given: object) => ({
     ...given,
-    ...Object.fromEntries(Object.entries(saved).filter(([name]) => isOpen(now, `${section}.${name}`))),
+    ...stillVaried(
+      saved,
+      (name) => `${section}.${section === 'clocks' ? name.replace(/(Us|Ppm)$/, '') : name}`,
+    ),
   });
-  const servers = hostsOf(systemOf(now, catalogue), plan).servers.map(({ id }) => id);
-  const { machines, checks, standbyChecks, invariants, warnings } = now;
-  return (
-    forbiddenIn([...plan.faults, ...(restartsAll(plan.readBack) ? [finalRestart] : [])], now, servers) ??
-    ({
-      ...plan,
-      ...{ machines, checks, standbyChecks, invariants, warnings },
-      options: merged('options', plan.options, now.options),
-      workload: {
-        ...plan.workload,
-        options: merged('workload', plan.workload.options, now.workload.options),
-      },
-    } as Scenario)
-  );
+  const { machines, checks, standbyChecks, invariants, warnings, assumes } = now;
+  const adapted = {
+    ...plan,
+    ...{ machines, checks, standbyChecks, invariants, warnings, assumes },
+    ...(now.core === 'all' && !varies(now, 'core') && { core: now.core }),
+    options: merged('options', plan.options, now.options),
+    network: merged('network', plan.network, now.network),
+    clocks: merged('clocks', plan.clocks, now.clocks),
+    disk: merged('disk', plan.disk, now.disk),
+    temporary: { ...now.temporary, ...stillVaried(plan.temporary ?? {}, (path) => path) },
+    workload: { ...plan.workload, options: merged('workload', plan.workload.options, now.workload.options) },
+  };
+  return forbiddenInPlan(plan, now, system) ?? (adapted as Scenario);
 }
 
 /** @returns the case, or why it cannot run */

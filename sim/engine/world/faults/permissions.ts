@@ -10,7 +10,6 @@ import type { World } from '../world.ts';
 import { tolerableServers } from './context.ts';
 import { injectorOf } from './injectors.ts';
 import { storageChoices } from './kill.ts';
-import type { LeaderGuess } from './leader.ts';
 
 /** A nemesis without its timing. */
 export type PermittedSpec = Omit<NemesisSpec, 'every' | 'lasts'>;
@@ -45,13 +44,28 @@ export const minorityOf = ({ length }: World['servers']): number => Math.floor((
 
 const clamped = (error: number, limit = Infinity): number => Math.max(-limit, Math.min(error, limit));
 
-export class Permissions {
+/** A machine, as far as permissions depend on it. */
+export type Target = Pick<Machine, 'id' | 'roleName'>;
+
+/** A world, or only the machines that it would have. */
+interface Fleet<Member> extends Pick<World, 'servers' | 'isWallSteady'> {
+  readonly serverMachines: readonly Member[];
+  readonly clientMachines: readonly Member[];
+  readonly spares?: ((machine: Member, kind: FaultKind) => boolean) | undefined;
+  machine(id: string): Member;
+}
+
+interface Leader<Member> {
+  among(machines: readonly Member[]): Member | undefined;
+}
+
+export class Permissions<Member extends Target = Machine> {
   readonly #spec: PermittedSpec;
-  readonly #world: World;
-  readonly #leader: Pick<LeaderGuess, 'among'>;
+  readonly #world: Fleet<Member>;
+  readonly #leader: Leader<Member>;
 
   /** @param spec all of its kinds are allowed, even those of weight 0, which the nemesis never picks by itself */
-  constructor(spec: PermittedSpec, world: World, leader: Pick<LeaderGuess, 'among'>) {
+  constructor(spec: PermittedSpec, world: Fleet<Member>, leader: Leader<Member>) {
     this.#spec = spec;
     this.#world = world;
     this.#leader = leader;
@@ -149,7 +163,7 @@ export class Permissions {
   }
 
   /** Whether a fault may be aimed at this machine, whatever its state is. */
-  mayTarget(machine: Machine): boolean {
+  mayTarget(machine: Member): boolean {
     const { serverMachines, clientMachines } = this.#world;
     if (this.#spec.clients !== undefined && clientMachines.includes(machine)) return true;
     return this.#spec.targets.some((targets) => {
@@ -162,7 +176,7 @@ export class Permissions {
   }
 
   /** Like `mayTarget`, but the target `leader` counts for the server that seems to lead at this moment. */
-  mayTargetNow(machine: Machine): boolean {
+  mayTargetNow(machine: Member): boolean {
     if (this.mayTarget(machine)) return true;
     return (
       this.#spec.targets.includes('leader') && this.#leader.among(this.#world.serverMachines) === machine
@@ -170,7 +184,7 @@ export class Permissions {
   }
 
   /** Whether a test keeps faults of this kind from a machine. That may change as the run shows what the machine does. */
-  spares(machine: Machine, kind: FaultKind): boolean {
+  spares(machine: Member, kind: FaultKind): boolean {
     return this.#world.spares?.(machine, kind) === true;
   }
 
@@ -181,7 +195,7 @@ export class Permissions {
   }
 
   /** Like `mayTarget`, for a kill. */
-  mayKill(machine: Machine): boolean {
+  mayKill(machine: Member): boolean {
     const isSpared = this.#spec.clients === 'stay up' && this.#world.clientMachines.includes(machine);
     return this.allows('kill') && this.mayTarget(machine) && !isSpared;
   }
