@@ -2,10 +2,10 @@
  * What a simulated program must not use, and what it uses instead. `guards.ts` enforces these tables, except that a machine
  * which runs a protocol gets the functions in `machine-globals.ts` during its turns.
  */
-import { webcrypto } from 'node:crypto';
+import { createPrivateKey, webcrypto } from 'node:crypto';
 import { type GlobalsSource, isMachineTimer } from './machine-globals.ts';
 import { signsRandomly } from './random-signatures.ts';
-import { bindDatabase } from './sqlite/machine-database.ts';
+import { adoptingDatabase, bindDatabase, refusingEarlyStatement } from './sqlite/machine-database.ts';
 
 export interface Forbidden {
   /** What to use instead: the end of the sentence `fetch is not allowed in a simulated program: …`. */
@@ -18,6 +18,21 @@ export interface Forbidden {
   readonly forbidsResult?: true;
   /** Gives an instance of this class, if a machine has made it with an allowed call, the time and the randomness of that machine. */
   readonly bind?: (instance: object, original: unknown, machine: GlobalsSource) => void;
+  /** For a method whose object may be older than the run: makes the calls of protocols and objects. All other calls are allowed. */
+  readonly onMachine?: (call: MethodCall) => unknown;
+  /** The object that has this method, if no path leads to it. */
+  readonly owner?: object;
+}
+
+export interface MethodCall {
+  readonly self: object;
+  readonly args: readonly unknown[];
+  /** The machine whose code is running, now or at any later time. */
+  machineInTurn(): GlobalsSource | undefined;
+  /** The function behind a wrapper. */
+  originalOf<F>(wrapper: F): F;
+  real(): unknown;
+  refuse(): unknown;
 }
 
 /** The advice for a function that a machine would have got. */
@@ -226,6 +241,13 @@ const subtleMethods = Object.getOwnPropertyNames(webcrypto.subtle.constructor.pr
   (key) => key !== 'constructor',
 );
 
+/** Node does not export the class of private keys. */
+const somePrivateKey = createPrivateKey({
+  key: Buffer.from('302e020100300506032b657004220420'.padEnd(96, '0'), 'hex'),
+  format: 'der',
+  type: 'pkcs8',
+});
+
 /** Further functions of built-in modules, by their path from the module. They stay wrapped as long as guards are held. */
 export const members: Readonly<Record<string, Forbidden>> = {
   ...each('process', 'hrtime.bigint hrtime', { instead: now }),
@@ -259,6 +281,22 @@ export const members: Readonly<Record<string, Forbidden>> = {
       { instead: keys, name: `${name}.generateKeys` },
     ]),
   ),
+  'crypto.KeyObject.export': {
+    instead: 'with a cipher, it draws a real salt; export the key without one, or before the run',
+    name: 'KeyObject.export',
+    owner: Object.getPrototypeOf(somePrivateKey),
+    onMachine: ({ args: [options], real, refuse }) =>
+      (options as { cipher?: string })?.cipher ? refuse() : real(),
+  },
+  ...each('sqlite.DatabaseSync.prototype', 'prepare exec createTagStore', {
+    ...harmless,
+    onMachine: adoptingDatabase,
+  }),
+  ...each('sqlite.StatementSync.prototype', 'get all run iterate', {
+    instead:
+      'this statement would read real time or randomness, because no machine has prepared it; prepare it on the machine',
+    onMachine: refusingEarlyStatement,
+  }),
   ...each('crypto', 'verify checkPrime decapsulate diffieHellman', withCallback),
   ...each('crypto', 'ECDH DiffieHellman DiffieHellmanGroup publicEncrypt', { instead: keys }),
   ...each('crypto', 'createECDH createDiffieHellman createDiffieHellmanGroup getDiffieHellman', {

@@ -242,6 +242,8 @@ function substituteFor(what: string): ((...args: never[]) => unknown) | undefine
   return machine && ((...args) => machineGlobals[what]!(machine, ...args));
 }
 
+const machineInTurn = (): GlobalsSource | undefined => armed?.machineInTurn();
+
 const originals = new WeakMap<object, unknown>();
 
 /** The function behind a wrapper. A module that copies a function while it loads needs this, since `installWrappers` may have come first. */
@@ -252,10 +254,21 @@ export const originalOf = <F>(wrapper: F): F =>
 function forbid<F extends AnyFunction>(
   original: F,
   what: string,
-  { instead, when, forbidsResult, bind }: Forbidden,
+  { instead, when, forbidsResult, bind, onMachine }: Forbidden,
 ): F {
   const wrapper = new Proxy(original, {
     apply(target, self, args) {
+      if (onMachine !== undefined) {
+        const real = () => Reflect.apply(target, self, args);
+        const refuse = () => {
+          const error = caught(what, instead);
+          if (error !== undefined) throw error;
+          return real();
+        };
+        return machineInTurn() === undefined
+          ? real()
+          : onMachine({ self, args, machineInTurn, originalOf, real, refuse });
+      }
       const replacement = armed?.platform?.replacementFor(what);
       if (replacement !== undefined)
         return replacement({ args, real: (...given) => Reflect.apply(target, self, given) });
@@ -426,7 +439,9 @@ function modulePlaces(name: string): ModulePlace[] {
     ...keys.map((key) => [`${name}.${key}`, (name === 'timers' && globals[key]) || rule] as const),
   ];
   return rules.flatMap(([path, forbidden]) => {
-    const place = placeOf(path.slice(name.length + 1), module);
+    const place = forbidden.owner
+      ? placeOf(path.split('.').at(-1)!, forbidden.owner)
+      : placeOf(path.slice(name.length + 1), module);
     const what = forbidden.name ?? path.replace('/', '.');
     return typeof place?.owner[place.key] === 'function' ? { ...place, what, forbidden } : [];
   });

@@ -232,6 +232,11 @@ test.each([
     "import { ECDH } from 'node:crypto'; const early = new ECDH('prime256v1');",
     'early.generateKeys()',
   ],
+  [
+    'KeyObject.export',
+    signing,
+    "createPrivateKey(ed).export({ type: 'pkcs8', format: 'pem', cipher: 'aes-128-cbc', passphrase: 'x' })",
+  ],
   ['util.debounce', '', 'debounce(() => {}, 1)'],
   ['util.throttle()', 'const early = throttle(() => {}, 1, 1);', 'early()'],
   ['navigator.locks.request', '', "navigator.locks.request('a', () => {})"],

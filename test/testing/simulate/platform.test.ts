@@ -34,6 +34,11 @@ async function passedOn(clock: () => number): Promise<number> {
 const inSqlite = (expression: string) =>
   new sqlite.DatabaseSync(':memory:').prepare(`select ${expression} as value`).get()!.value;
 
+const early = new sqlite.DatabaseSync(':memory:');
+const earlyStatement = early.prepare('select random()');
+const encrypted = { type: 'pkcs8', format: 'pem', cipher: 'aes-128-cbc', passphrase: 'x' } as const;
+const earlyKey = nodeCrypto.generateKeyPairSync('ed25519').privateKey;
+
 const onMachine = (feature: () => unknown) => async (sim: Parameters<Parameters<typeof passes>[1]>[0]) => {
   const [node] = await sim.machines('n', 1, () => ({ feature }));
   return node.feature();
@@ -52,6 +57,16 @@ test.each<[string, () => unknown, unknown]>([
   ['the time stamps of events', () => passedOn(() => new Event('a').timeStamp), 60_000],
   ['the File of node:buffer', () => passedOn(() => new buffer.File([], 'a').lastModified), 60_000],
   ["SQLite's clock", () => passedOn(() => 1000 * Number(inSqlite('unixepoch()'))), 60_000],
+  [
+    'a blob that says now',
+    () => passedOn(() => 1000 * Number(inSqlite("unixepoch(cast('now' as blob))"))),
+    60_000,
+  ],
+  [
+    'a database from before the run',
+    () => passedOn(() => 1000 * Number(early.prepare('select unixepoch() as s').get()!.s)),
+    60_000,
+  ],
   ['performance.now', () => passedOn(() => performance.now()), 60_000],
   ['process.hrtime', () => passedOn(() => Number(process.hrtime.bigint()) / 1e6), 60_000],
   ['process.uptime', () => passedOn(() => 1000 * process.uptime()), 60_000],
@@ -257,6 +272,21 @@ test("SQLite's random numbers follow from the seed", async () => {
     drawn.add(await onMachine(() => inSqlite('hex(randomblob(8))'))(sim)),
   );
   expect(drawn.size).toBe(1);
+});
+
+test.each<[string, () => unknown]>([
+  [
+    'generateKeyPairSync with a cipher',
+    () =>
+      nodeCrypto.generateKeyPairSync('ed25519', {
+        publicKeyEncoding: { type: 'spki', format: 'pem' },
+        privateKeyEncoding: encrypted,
+      }),
+  ],
+  ['StatementSync.prototype.get', () => earlyStatement.get()],
+  ['KeyObject.export', () => earlyKey.export(encrypted)],
+])('%s is refused where it would be random', async (name, feature) => {
+  expect((await failure(calm, onMachine(feature))).message).toContain(name);
 });
 
 test('a mocked Date is refused like fake timers', async () => {

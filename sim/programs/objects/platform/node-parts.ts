@@ -57,6 +57,11 @@ export function fromNodeParts(what: string): ((call: WrappedCall) => unknown) | 
   if (name === '' || isRefusedInProcesses(name)) return undefined;
   const [module, ...path] = name.includes('.') ? name.split('.') : ['stream/web', name];
   return ({ args }) => {
+    if (name.startsWith('crypto.generateKeyPair') && args[1]?.privateKeyEncoding?.cipher)
+      unsupported(
+        `${name} with a cipher`,
+        'it draws a real salt; leave out the cipher, or make the key before the run',
+      );
     library ??= createLibrary();
     const key = path.at(-1)!;
     const owner = unguarded(() =>

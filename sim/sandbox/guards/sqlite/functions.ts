@@ -10,7 +10,9 @@ export interface SqlEnvironment {
   original(): NativeConnection;
 }
 
-const is = (pattern: RegExp, value: unknown): boolean => typeof value === 'string' && pattern.test(value);
+/** The functions for dates read a blob as text. */
+const is = (pattern: RegExp, value: unknown): boolean =>
+  pattern.test(String(ArrayBuffer.isView(value) ? Buffer.from(value as Uint8Array) : value));
 
 export function overrideFunctions(native: NativeConnection, environment: SqlEnvironment): void {
   const { nowMs, randomBytes, onLocalTime, original } = environment;
