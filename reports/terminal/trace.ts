@@ -1,16 +1,35 @@
-/** What happened in a run, line by line: operations, faults, and what machines logged; no packets and timers. */
+/** What happened in a run, line by line: operations, faults, and what machines logged; no timers. */
 
 import type { Outcome, TraceEvent } from '../../sim/engine/index.ts';
 import { moment } from '../numbers.ts';
 import type { Style } from '../style.ts';
 import { plainStyle } from '../style.ts';
 import { faultBegan, faultEnded } from '../words/faults.ts';
+import { messageText } from '../words/messages.ts';
 import { fieldsText, lifeText } from './state.ts';
 
-/** One line for each event: its time, its machine, and what happened. Empty unless the run was recorded. */
-export function traceLines(outcome: Outcome, { palette }: Pick<Style, 'palette'> = plainStyle): string[] {
+/**
+ * One line for each event: its time, its machine, and what happened. Empty unless the run was recorded.
+ * @param showsMessages whether the messages that arrive have lines, too
+ */
+export function traceLines(
+  outcome: Outcome,
+  { palette }: Pick<Style, 'palette'> = plainStyle,
+  showsMessages = false,
+): string[] {
+  const calls = Map.groupBy(
+    outcome.record?.history ?? [],
+    ({ client, callUs, f }) => `${client} ${callUs} ${f}`,
+  );
+  const textOf = (event: TraceEvent) => {
+    if (event.type === 'deliver' && showsMessages)
+      return `received from ${event.from}: ${messageText(event.message, event)}`;
+    const isCall = event.type === 'operation' && event.stage === 'invoke';
+    const { title, answer } = (isCall && calls.get(`${event.host} ${event.atUs} ${event.f}`)?.shift()) || {};
+    return title === undefined ? formatEvent(event) : `${title}${answer?.by ? ` on ${answer.by}` : ''} …`;
+  };
   const lines = (outcome.record?.trace ?? []).flatMap((event) => {
-    const text = formatEvent(event);
+    const text = textOf(event);
     return text === undefined ? [] : [{ at: moment(event.atUs), host: event.host ?? '', text }];
   });
   const hostWidth = Math.max(0, ...lines.map(({ host }) => host.length));
@@ -32,8 +51,9 @@ function formatEvent(event: TraceEvent): string | undefined {
     }
     case 'fault':
     case 'heal':
-      // The machine's own events report its death and its restart, but not the messages that it never sent.
+      // The machine's own events report its death, its restart and its pauses, but not the messages that it never sent.
       if (event.fault.kind === 'kill' && (event.type === 'heal' || !event.fault.unsentTo)) return undefined;
+      if (event.fault.kind === 'pause') return undefined;
       return event.type === 'fault' ? faultBegan(event) : faultEnded(event);
     case 'recovery':
       return `recovery phase${fieldsText({ healed: event.core.join(', ') })}`;

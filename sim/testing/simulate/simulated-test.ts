@@ -125,7 +125,9 @@ export class SimulatedTest<Plan> implements Cases<TestCase<Plan>, TestRun<Plan>>
     const seed = seeds[0]!;
     const run = await search.run(caseOf(seed), 'full');
     const { outcome } = run;
-    print(printableLines([`seed ${seed}: ${outcome.verdict}`, ...traceLines(masked(outcome))]));
+    print(
+      printableLines([`seed ${seed}: ${outcome.verdict}`, ...traceLines(masked(outcome), undefined, true)]),
+    );
     if (outcome.verdict !== 'inconclusive' && looksTolerated(loaded, outcome, acceptedFindings)) return;
     const again =
       run.hasFailed &&

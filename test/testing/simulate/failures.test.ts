@@ -116,6 +116,21 @@ test('the trace of one seed tells of a crash once, and in plain words', async ()
   ]);
 });
 
+test('the trace of one seed has calls with their machines and arguments, and each pause once', async () => {
+  vi.stubEnv('SKERRY_SEED', '1');
+  const log = vi.spyOn(console, 'log').mockImplementation(() => {});
+  onTestFinished(() => void vi.unstubAllEnvs().restoreAllMocks());
+  await passes(calm, async (sim) => {
+    const [db] = await sim.machines('db', 1, () => ({ double: (value: number) => 2 * value }));
+    const [app] = await sim.machines('app', 1, () => ({ next: (value: number) => db.double(value + 1) }));
+    sim.pause(db).heal();
+    await app.next(7);
+  });
+  const printed = log.mock.calls.join();
+  expect(printed).toMatch(/next\(7\) on app1.*db1 +received from app1: double.*8/s);
+  expect(printed.match(/paused|resumed/g)).toEqual(['paused', 'resumed']);
+});
+
 describe('a failure', () => {
   test('only says that it needs the faults without which it has passed', async () => {
     const body = async (sim: Sim) => {
