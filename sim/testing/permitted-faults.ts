@@ -12,8 +12,8 @@ import {
   allowsVariantsOf,
   anyServer,
   clockLimitsOf,
+  type FaultTarget,
   Permissions,
-  type Target,
 } from '../engine/world/faults/permissions.ts';
 import type { Fault, NemesisSpec, TimedFault } from '../engine/world/spec.ts';
 
@@ -73,7 +73,7 @@ export function forbiddenIn(
 }
 
 /** The permissions of a nemesis for the machines of a plan. Only a run could tell who leads or exposes a role, so any server may. */
-function permissionsOf(nemesis: NemesisSpec, plan: Scenario, system: Protocol): Permissions<Target> {
+function permissionsOf(nemesis: NemesisSpec, plan: Scenario, system: Protocol): Permissions<FaultTarget> {
   const serverMachines = hostsOf(system, plan).servers.map(({ id, role }) => ({
     id,
     roleName: Object.keys(system.roles).find((name) => system.roles[name] === role)!,
@@ -91,7 +91,7 @@ function permissionsOf(nemesis: NemesisSpec, plan: Scenario, system: Protocol): 
     isWallSteady: false,
     machine: (id: string) => all.find((each) => each.id === id) ?? { id, roleName: '' },
   };
-  return new Permissions<Target>({ ...nemesis, targets }, fleet, { among: () => undefined });
+  return new Permissions<FaultTarget>({ ...nemesis, targets }, fleet, { among: () => undefined });
 }
 
 const isDown = (fault: Fault): boolean =>

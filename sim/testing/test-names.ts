@@ -85,11 +85,11 @@ const titleOfTest = /\b(?:test|it)(?:\.\w+)*\(\s*(['"`])(.*?)\1/g;
 const titleOfTestOrTable = /\b(?:test|it)(?:\.\w+)*?(?:\.(?:each|for)\b[\s\S]*?[)`])?\(\s*(['"`])(.*?)\1/g;
 
 /** The last title that begins before the line of a frame. Unlike a line, it survives edits of the file. */
-function titleBefore(frame = '', title: RegExp): string {
+function titleBefore(frame = '', pattern: RegExp): string {
   const where = whereIn(framesOf(frame));
   if (where === undefined || !existsSync(where.file)) return namelessTest;
   const before = readTextSync(where.file).split('\n').slice(0, where.line).join('\n');
-  return [...before.matchAll(title)].at(-1)?.[2] ?? namelessTest;
+  return [...before.matchAll(pattern)].at(-1)?.[2] ?? namelessTest;
 }
 
 /** The names that the tests of a file get if their runner does not tell them. */

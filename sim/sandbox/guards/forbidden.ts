@@ -4,6 +4,7 @@
  */
 import { createPrivateKey, webcrypto } from 'node:crypto';
 import { type GlobalsSource, isMachineTimer } from './machine-globals.ts';
+import type { MethodCall } from './method-call.ts';
 import { signsRandomly } from './random-signatures.ts';
 import { adoptingDatabase, bindDatabase, refusingEarlyStatement } from './sqlite/machine-database.ts';
 
@@ -22,17 +23,6 @@ export interface Forbidden {
   readonly onMachine?: (call: MethodCall) => unknown;
   /** The object that has this method, if no path leads to it. */
   readonly owner?: object;
-}
-
-export interface MethodCall {
-  readonly self: object;
-  readonly args: readonly unknown[];
-  /** The machine whose code is running, now or at any later time. */
-  machineInTurn(): GlobalsSource | undefined;
-  /** The function behind a wrapper. */
-  originalOf<F>(wrapper: F): F;
-  real(): unknown;
-  refuse(): unknown;
 }
 
 /** The advice for a function that a machine would have got. */

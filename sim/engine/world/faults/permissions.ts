@@ -45,7 +45,7 @@ export const minorityOf = ({ length }: World['servers']): number => Math.floor((
 const clamped = (error: number, limit = Infinity): number => Math.max(-limit, Math.min(error, limit));
 
 /** A machine, as far as permissions depend on it. */
-export type Target = Pick<Machine, 'id' | 'roleName'>;
+export type FaultTarget = Pick<Machine, 'id' | 'roleName'>;
 
 /** A world, or only the machines that it would have. */
 interface Fleet<Member> extends Pick<World, 'servers' | 'isWallSteady'> {
@@ -59,7 +59,7 @@ interface Leader<Member> {
   among(machines: readonly Member[]): Member | undefined;
 }
 
-export class Permissions<Member extends Target = Machine> {
+export class Permissions<Member extends FaultTarget = Machine> {
   readonly #spec: PermittedSpec;
   readonly #world: Fleet<Member>;
   readonly #leader: Leader<Member>;

@@ -1,7 +1,7 @@
 /** `node:sqlite` for protocols and objects: a database in memory, whose SQL reads the clock and the random numbers of its machine. */
 import { randomBytes } from 'node:crypto';
-import type { MethodCall } from '../forbidden.ts';
 import { fill, type GlobalsSource } from '../machine-globals.ts';
+import type { MethodCall } from '../method-call.ts';
 import { overrideFunctions, type SqlEnvironment } from './functions.ts';
 import { type Native, type NativeConnection, override } from './native.ts';
 import { nativeOf } from './node-native.ts';
