@@ -132,6 +132,8 @@ export interface SourceExcerpt {
 export interface AcceptedFinding {
   /** The name of its cause. It only identifies the finding if the entry has no `kind`. */
   readonly finding: string;
+  /** Without one, the entry covers every anomaly of its check. */
+  readonly anomaly?: string;
   readonly kind?: string;
   /** `POST /orders/{order}`. */
   readonly routes?: readonly string[];

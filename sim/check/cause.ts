@@ -38,6 +38,8 @@ export interface BugIdentity {
 export interface Cause {
   /** Such as `two holders of one lock`. No code looks inside. */
   readonly name: string;
+  /** What has gone wrong, such as `empty read`, if the name only says which guarantee was violated. */
+  readonly anomaly?: string;
   /** Absent if the name is that of the violated check. */
   readonly identity?: BugIdentity;
   readonly severity: Severity;

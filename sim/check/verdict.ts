@@ -63,6 +63,8 @@ export interface Violation {
    * machines and ids.
    */
   readonly variant?: string;
+  /** Set by skerry if the run has another anomaly of this check too, to which shrinking must not stray. */
+  readonly keepsAnomaly?: true;
   /** What else the run shows about it. skerry fills this in, and leaves it out if there is nothing to add. */
   readonly diagnoses?: readonly ViolationDiagnosis[];
 }

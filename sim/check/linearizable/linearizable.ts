@@ -57,7 +57,7 @@ const watchInterval = 20_000;
  * Checks whether a history is linearizable with respect to a model. Each key is checked separately, using algorithms specialized
  * for the model and falling back to a general search if none of them can decide.
  *
- * A `failed` verdict has one violation for each failing key, even if other keys are undecided. Otherwise, the verdict is
+ * A `failed` verdict has one violation for each failing key, the earliest first, even if other keys are undecided. Otherwise, the verdict is
  * `inconclusive` if the budget ran out for any key or no operation succeeded.
  *
  * Most histories take nearly linear time. However, the problem is NP-complete (Gibbons & Korach 1997), so the search can exhaust
@@ -151,6 +151,7 @@ export function linearizable(
   watch?.(judged, violations.length);
 
   const cost = { operations: history.length, keys, steps, engines: [...engines].sort() };
+  violations.sort((left, right) => (left.atUs ?? 0) - (right.atUs ?? 0));
   if (violations.length > 0) return { ...failed(...violations), ...cost };
   const [first] = undecided;
   if (first !== undefined) {

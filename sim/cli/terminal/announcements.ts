@@ -25,7 +25,7 @@ export class Announcements {
   readonly #names = new ScenarioNames();
   /** By scenario and subject: the timer of each announcement. */
   readonly #timers = new Map<Loaded, Map<string, NodeJS.Timeout>>();
-  /** By scenario: the seeds and symptoms of the failures that were announced. */
+  /** By scenario: the seeds and anomalies of the failures that were announced. */
   readonly #told = new Map<Loaded, Set<string>>();
 
   constructor(terminal: Terminal) {
@@ -63,12 +63,12 @@ export class Announcements {
   }
 
   #announce(loaded: Loaded, seed: string, violation: Violation): void {
-    const failure = `${seed} ${symptomIn(loaded, violation)}`;
+    const anomaly = inSentence(headlineOf(masked(violation), reportPluginsOf(loaded.catalogue)).name);
+    const failure = `${seed} ${anomaly}`;
     const told = getOrCreate(this.#told, loaded, () => new Set());
     if (told.has(failure)) return;
     told.add(failure);
     const { say, sayPalette } = this.#terminal;
-    const anomaly = inSentence(headlineOf(masked(violation), reportPluginsOf(loaded.catalogue)).name);
     say(sayPalette.bad(printable(`${this.#names.headingOf(loaded)} fails with seed ${seed}: ${anomaly}`)));
   }
 }

@@ -35,6 +35,7 @@ const acceptedFile = map({
     .array(
       map({
         finding: text(1000),
+        anomaly: text(100).optional(),
         kind: text(100).optional(),
         routes: texts.optional(),
         data: texts.optional(),
@@ -125,6 +126,7 @@ export class AcceptedFindings {
       this.entries.find((entry) => {
         const matches = isMinimal && entry.faults !== undefined ? isSameCause : mayShow;
         return (
+          (entry.anomaly ?? cause.anomaly) === cause.anomaly &&
           isSameBug(entry, traits, subject.scenario, dirname(this.path)) &&
           matches(cause, { name: cause.name, faults: entry.faults }) &&
           this.#appliesTo(entry, subject)
@@ -219,6 +221,7 @@ export class AcceptedFindings {
     const { cause, scenario, file, name } = finding;
     return {
       ...traitsOf(cause, scenario, dirname(this.path)),
+      ...(cause.anomaly && { anomaly: cause.anomaly }),
       ...(cause.faults && { faults: [...cause.faults] }),
       reason,
       program: this.#programsOf(finding).join(', '),

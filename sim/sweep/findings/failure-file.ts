@@ -330,8 +330,11 @@ export async function ownFailurePath(source: FailureSource, finding: Finding): P
   const { seed: whole, violations, fingerprint } = finding.outcome;
   // A run may show several bugs; all but the worst get a short hash in their name.
   const [cause, ...others] = violations.map(causeOf);
-  const hasSeveral = others.some((other) => other.name !== cause!.name && bySeverity(other, cause!) <= 0);
-  const mark = hasSeveral ? `-${hashOf([whole, cause?.name]).slice(0, 4)}` : '';
+  const hasSeveral = others.some(
+    (other) =>
+      (other.name !== cause!.name || other.anomaly !== cause!.anomaly) && bySeverity(other, cause!) <= 0,
+  );
+  const mark = hasSeveral ? `-${hashOf([whole, cause?.name, cause?.anomaly ?? []].flat()).slice(0, 4)}` : '';
   const seed = whole.replace(/(?=\+)|$/, mark);
   const variant = owner ?? [near(resolve(file)), set ?? hash];
   const plain = failurePath(name, seed);

@@ -66,7 +66,9 @@ export const resembles = (
 ): boolean =>
   saved.cause === undefined
     ? violation.check === saved.check
-    : hasSameSymptom(catalogue, causeOf(violation), saved.cause);
+    : // A change of the program, or another timing, may turn the anomaly of a bug into a related one.
+      causeOf(violation).name === saved.cause.name ||
+      hasSameSymptom(catalogue, causeOf(violation), saved.cause);
 
 /**
  * Compares the original run of a failure file, or another seed of its scenario, which has the saved symptom, with the saved failure. Shrinking may have chosen one

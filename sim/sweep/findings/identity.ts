@@ -71,7 +71,7 @@ const mayBeTolerated = (
 
 /**
  * The violations of a run that count as separate bugs. One bug often violates several checks (a hang also stops progress), so a later
- * violation only counts if it is more severe, or if its cause is more specific than the name of its check.
+ * violation only counts if it is more severe, if its cause is more specific than the name of its check, or if it is another anomaly of the first one's check.
  */
 export function distinctIn(
   { scenario, catalogue }: FindingSubject,
@@ -89,6 +89,7 @@ export function distinctIn(
     return (
       methodResults?.scripts !== undefined ||
       cause.name !== check ||
+      (cause.anomaly !== undefined && violations[0]!.check === check) ||
       earlier.every((other) => bySeverity(cause, other) < 0)
     );
   });

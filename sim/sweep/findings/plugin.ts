@@ -26,12 +26,14 @@ export interface FindingsPlugin {
 export const findingsPluginsOf = ({ plugins }: Catalogue): FindingsPlugin[] =>
   plugins.flatMap((plugin) => (plugin as { readonly findings?: FindingsPlugin }).findings ?? []);
 
-/** A key that is equal for causes that differ at most in their faults, their severity and their wording. It is usually the name. */
+/** A key that is equal for causes that differ at most in their faults, their severity and their wording. It is usually the name and the anomaly. */
 export const symptomOf = (catalogue: Catalogue, cause: Cause): string =>
-  findingsPluginsOf(catalogue).flatMap((plugin) => plugin.symptomOf(cause) ?? [])[0] ?? cause.name;
+  findingsPluginsOf(catalogue).flatMap((plugin) => plugin.symptomOf(cause) ?? [])[0] ??
+  [cause.name, cause.anomaly ?? []].flat().join(': ');
 
 export const hasSameSymptom = (catalogue: Catalogue, left: Cause, right: Cause): boolean =>
-  left.name === right.name || symptomOf(catalogue, left) === symptomOf(catalogue, right);
+  (left.name === right.name && left.anomaly === right.anomaly) ||
+  symptomOf(catalogue, left) === symptomOf(catalogue, right);
 
 export const restsOnLongRuns = (catalogue: Catalogue, violation: Violation | undefined): boolean =>
   violation !== undefined && findingsPluginsOf(catalogue).some((plugin) => plugin.restsOnLongRuns(violation));

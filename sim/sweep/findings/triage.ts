@@ -105,11 +105,16 @@ export async function triage(
   const findings: ReportedFinding[] = [];
   for (const runs of groupsOf(outcomes, context)) {
     const mayShrink = findings.filter(({ shrunk }) => shrunk).length < (expectsFailure ? 1 : shrunkMax);
+    const earlier = findings.length;
     const isRare = 2 * runs.length <= outcomes.length;
     for (const finding of await findingsIn({ runs, mayShrink, isRare }, context)) {
       // Shrinking may have led to a bug that is already known.
       const at = findings.findIndex((other) => isSameFinding(subject, other, finding));
-      if (at >= 0) findings[at] = withSeedsOf(findings[at]!, finding);
+      if (at >= 0)
+        findings[at] = withSeedsOf(findings[at]!, {
+          ...finding,
+          seeds: Math.max(0, finding.seeds! - (at < earlier ? countedBefore(runs) : 0)),
+        });
       else if (finding.accepted)
         findings.push({ ...finding, replay: examiner.commandFor(finding.outcome.seed) });
       else findings.push({ ...finding, ...(await examiner.save(finding)) });
@@ -124,6 +129,10 @@ export async function triage(
   if (aborted === undefined || options.skipsExpected) return reported;
   return [...reported, { outcome: aborted, ...(await examiner.save({ outcome: aborted })) }];
 }
+
+/** How many of these runs have another anomaly of their check too. They have been counted if both turn out to be one bug. */
+const countedBefore = (runs: readonly Outcome[]): number =>
+  runs.filter(({ violations: [first] }) => first!.keepsAnomaly).length;
 
 /**
  * Groups the failed runs by symptom, the most severe first. A run with several symptoms joins several groups, each time with that violation

@@ -1,7 +1,6 @@
 /** Searches a test whose body makes the calls. Faults are aimed at its steps, and shrink together with its values. */
 
 import type { Host, HostId } from '../../../protocols/host.ts';
-import { propertiesOf } from '../../check/plain.ts';
 import { buildFinding, type Finding, type Outcome, type TraceEvent } from '../../engine/index.ts';
 import type { Driver } from '../../engine/run/driver.ts';
 import { runOnce } from '../../engine/run/run.ts';
@@ -19,13 +18,13 @@ import type { TimedFault } from '../../engine/world/spec.ts';
 import type { Loaded } from '../../sweep/load/load.ts';
 import { forbiddenIn } from '../adapted-plan.ts';
 import { type DrawnValues, Draws } from '../draws.ts';
-import { foreignFrames } from '../location.ts';
 import type { TestCase } from '../saved-failures.ts';
 import { type AnyOptions, type FaultName, faultsDefault } from './options.ts';
+import { blameOf } from './other-findings.ts';
 import type { Runner } from './runner.ts';
 import { RunningBody } from './running-body.ts';
 import { type ClientHost, ScenarioClients } from './scenario-clients.ts';
-import { caseOf, type Search, type ShrinkControl, type TestRun } from './search.ts';
+import { caseOf, costOf, type Search, type ShrinkControl, type TestRun } from './search.ts';
 import type { Sim } from './types.ts';
 
 interface BodyRun extends TestRun<StepPlan> {
@@ -45,7 +44,6 @@ interface Parts {
 
 /** Runs and events make the result the same on every computer. Events of programs count several times. */
 const shrinkBudget = { runs: 250, events: 150_000 };
-const processEventCost = 20;
 /** How many earlier occurrences of their steps the faults try, and how many other seeds do, when a value has become simpler. */
 const [shiftsMax, otherSeeds] = [3, 2];
 /** The counterexample of an error begins from this many of the last calls, since the error does not say which of them matter. */
@@ -180,7 +178,7 @@ export class BodySearch implements Search<StepPlan> {
       if (isSpent()) return false;
       const run = await this.run(testCase);
       runs += 1;
-      events += run.outcome.events * (run.outcome.processes === undefined ? 1 : processEventCost);
+      events += costOf(run);
       if (!run.hasFailed || blameOf(run) !== blameOf(failed)) return false;
       best = run;
       onGain(run);
@@ -292,15 +290,3 @@ const isReset = (event: TraceEvent): boolean =>
   event.fault.kind === 'packet' &&
   event.fault.message !== undefined &&
   event.fault.reset?.[0] === 1;
-
-/** Two runs have failed in the same way if this is the same. The message of an assertion changes with the values, but its line does not. */
-function blameOf({ outcome: { violations }, thrown }: BodyRun): string {
-  const [{ check, cause, message }] = violations as [Outcome['violations'][number]];
-  const error = propertiesOf(thrown?.error);
-  const line = foreignFrames(String(error.stack)).at(0);
-  return [
-    check,
-    error.name,
-    line ?? cause?.name ?? (check === testCheck ? message.replace(/\d+/g, '') : ''),
-  ].join(' ');
-}

@@ -79,3 +79,7 @@ export const caseOf = <Plan>(seed: string): TestCase<Plan> => ({
 /** Whether a run is inconclusive for a reason that other seeds will not cure. */
 export const isHopeless = ({ unsupported, nondeterminismSource, reasons }: Outcome): boolean =>
   (unsupported ?? nondeterminismSource) !== undefined || reasons.some(({ type }) => type === 'set-up');
+
+/** How much work a run has been, in events of objects. An event of a program takes far longer. */
+export const costOf = ({ outcome: { events, processes } }: TestRun<unknown>): number =>
+  processes === undefined ? events : 20 * events;

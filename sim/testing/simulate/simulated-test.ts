@@ -3,7 +3,7 @@ import { isNew, printableLines, type Result, traceLines } from '../../../reports
 import type { Difference, Finding, Outcome } from '../../engine/index.ts';
 import { masked } from '../../programs/secrets/secrets.ts';
 import type { AcceptedFindings } from '../../sweep/findings/accepted-findings.ts';
-import { looksTolerated } from '../../sweep/findings/identity.ts';
+import { looksTolerated, untoleratedIn } from '../../sweep/findings/identity.ts';
 import type { Examiner } from '../../sweep/findings/triage.ts';
 import type { Loaded } from '../../sweep/load/load.ts';
 import { discard } from '../calling-property.ts';
@@ -18,6 +18,7 @@ import { countingAssertions } from './assertions.ts';
 import { failureError, inconclusiveError, outsideState, unprovenError } from './failure.ts';
 import { evidenceIn, gapTexts, lastingGapTexts } from './gaps.ts';
 import type { AnyOptions } from './options.ts';
+import { otherFindings } from './other-findings.ts';
 import { passText, triedIn } from './pass.ts';
 import type { Property } from './property.ts';
 import type { Runner } from './runner.ts';
@@ -50,6 +51,9 @@ export class SimulatedTest<Plan> implements Cases<TestCase<Plan>, TestRun<Plan>>
   /** By the outcome of its finding: what makes the error for a failure that has been examined. */
   readonly #errors = new Map<Outcome, () => Error>();
 
+  /** The lines for the failures besides the one that is reported. */
+  #otherFindings: readonly string[] = [];
+
   constructor(parts: TestParts<Plan>, property?: Property<Plan>) {
     [this.#parts, this.#property, this.#isFirst] = [parts, property, !property?.hasBegun];
   }
@@ -79,12 +83,27 @@ export class SimulatedTest<Plan> implements Cases<TestCase<Plan>, TestRun<Plan>>
       forEvidence,
       acceptedFindings,
     });
+    if (result.sweep.verdict === 'failed') this.#otherFindings = await this.#findOthers(runs);
     const error = this.#failureIn(result, runs) ?? this.#flawIn(result, runs);
     if (error !== undefined) throw error;
     if (result.sweep.verdict !== 'passed') throw unprovenError(location, result);
     this.#warnOf(result, gapTexts(loaded.scenario, runs));
     reportOrphans(runner.test, saved);
     await runner.test.annotate(passText(triedIn(runs), options, result.sweep.unsentOperations));
+  }
+
+  /** @param runs they end with the first failure */
+  async #findOthers(runs: readonly TestRun<Plan>[]): Promise<string[]> {
+    const { seeds, runner, loaded, acceptedFindings } = this.#parts;
+    const failed = runs.at(-1)!;
+    if (!failed.hasFailed || this.#isOnlyRun(failed)) return [];
+    const left = seeds.filter((seed) => runs.every(({ testCase }) => testCase.seed !== seed));
+    const run = (seed: string) => this.#run(caseOf(seed), true);
+    async function* further() {
+      yield failed;
+      for (const seed of left) if (!runner.test.isLate()) yield run(seed);
+    }
+    return otherFindings(further(), ({ outcome }) => untoleratedIn(loaded, outcome, acceptedFindings));
   }
 
   /** A call of a property cannot know whether it is the last, so it only counts if all runs so far would pass together. */
@@ -285,6 +304,7 @@ export class SimulatedTest<Plan> implements Cases<TestCase<Plan>, TestRun<Plan>>
         ...(smallest.hasFailed ? [] : [`it did not fail when it was run again; ${outsideState}`]),
         ...(isLate ? ['shrinking has stopped early, because the test was about to time out'] : []),
         ...(saved.problem === undefined ? [] : [saved.problem]),
+        ...this.#otherFindings,
       ];
       const savedIn = saved.problem === undefined ? saved.file : undefined;
       return failureError(location, shown, {

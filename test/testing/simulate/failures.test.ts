@@ -19,6 +19,18 @@ const additions = (type: string, isFaulty: boolean, onRun?: () => void) => async
   expect(seen.length).toBe(new Set(seen).size);
 };
 
+test('a failure that is rare gets a line below a frequent one', async () => {
+  const { message } = await failure({ faults: [], seeds: 40 }, (sim) => {
+    const number = Math.floor(10 * Math.random());
+    if (number === 0) throw new Error('the rare bug');
+    if (number < 8) throw new Error(`the frequent bug ${sim.now}`);
+  });
+  expect(message).toMatch(/^the frequent bug/);
+  expect(message.match(/seed \d+ fails in another way: .*/g)).toEqual([
+    expect.stringContaining('the rare bug'),
+  ]);
+});
+
 describe('a test that asks for faults', () => {
   test('gets them although it is over in a moment', async () => {
     let revealing = 0;

@@ -44,7 +44,9 @@ export const isTolerated = (
 /** Moves the violation to examine to the front: the one with the wanted cause, or else any of the wanted check. */
 export function focusedOn(outcome: Outcome, wanted: Pick<Violation, 'check' | 'cause'> | undefined): Outcome {
   const ofCheck = outcome.violations.filter(({ check }) => check === wanted?.check);
-  const first = ofCheck.find(({ cause }) => cause?.name === wanted?.cause?.name) ?? ofCheck[0];
+  const named = ofCheck.filter(({ cause }) => cause?.name === wanted?.cause?.name);
+  const first =
+    named.find(({ cause }) => cause?.anomaly === wanted?.cause?.anomaly) ?? named[0] ?? ofCheck[0];
   if (first === undefined || first === outcome.violations[0]) return outcome;
   return { ...outcome, violations: [first, ...outcome.violations.filter((other) => other !== first)] };
 }

@@ -411,7 +411,9 @@ export class Shrinker {
 }
 
 export const isSameViolation = (violation: Violation | undefined, original: Violation): boolean =>
-  violation?.check === original.check && kindOf(violation) === kindOf(original);
+  violation?.check === original.check &&
+  kindOf(violation) === kindOf(original) &&
+  (!original.keepsAnomaly || violation.cause?.anomaly === original.cause?.anomaly);
 
 /**
  * The kind of a violation. Shrinking keeps it, because a violation of another kind would have another cause, even if

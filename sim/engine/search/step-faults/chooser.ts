@@ -64,7 +64,12 @@ export class StepFaultChooser implements FaultChooser {
   /** @param listed the kinds to choose from, as far as the nemesis has them */
   constructor({ world, nemesis, given }: NemesisRun, random: RandomStream, listed: readonly FaultKind[]) {
     const allowed = nemesis.spec.failsSyncs ? [...listed, 'disk' as const] : listed;
-    [this.#random, this.#nemesis, this.#lengthsUs] = [random, nemesis, watchTestLengths(world)];
+    const [lengthsUs, usMax] = [watchTestLengths(world), nemesis.spec.outageUsMax ?? Infinity];
+    [this.#random, this.#nemesis, this.#lengthsUs] = [
+      random,
+      nemesis,
+      () => lengthsUs().map((us) => Math.min(us, usMax)),
+    ];
     [this.#odds, this.#slope, this.#kindCount] = [
       random.pick(firstOdds),
       random.pick(slopes),
@@ -103,7 +108,10 @@ export class StepFaultChooser implements FaultChooser {
     const fault = kind.build({ victim: random.pick(open), message: step.message }, this.#nemesis);
     if (kind.forUs !== undefined) return [{ fault, forUs: kind.forUs }];
     if (random.below(2) === 0) return [{ fault, forUs: random.pick(this.#lengthsUs()) }];
-    const forUs = Math.max(blockingUsMin, random.pick(this.#lengthsUs()));
+    const forUs = Math.min(
+      Math.max(blockingUsMin, random.pick(this.#lengthsUs())),
+      this.#nemesis.spec.outageUsMax ?? Infinity,
+    );
     return [{ fault, forUs, forCalls: random.pick(callCounts) }];
   }
 
