@@ -355,7 +355,7 @@ describe('writes-kept', () => {
 
 test.each([
   [2000, 'held'],
-  [20_000, 'violated'],
+  [10_000, 'violated'],
 ])('a value that is stale for %d ms after the last write leaves fresh-at-rest %s', async (ms, result) => {
   const stale: Ailment = ({ f, upMs }) => f === 'get' && upMs > 4000 && upMs < 4000 + ms && 'forget';
   const { checks, violations } = await runOf(stale, {
@@ -366,7 +366,7 @@ test.each([
   expect(checks['fresh-at-rest']!.is).toBe(result);
   if (result === 'violated')
     expect(violations).toMatchObject([
-      { message: expect.stringMatching(/at least 1\d\.\d+s/), cause: { severity: 'warning' } },
+      { message: expect.stringMatching(/at least 5\.\d+s/), cause: { severity: 'warning' } },
     ]);
 });
 

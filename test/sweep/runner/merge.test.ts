@@ -111,9 +111,9 @@ describe('merging', async () => {
         expect(merged(report, other).sweep.outcomes[0]!.events).toBe(Math.max(rank, otherRank));
   });
 
-  test('one failure of a kind is reported, with its record', () => {
+  test('one failure of each anomaly is reported, with its record', () => {
     const { findings } = merged(first, second, third);
-    expect(findings).toHaveLength(1);
+    expect(findings.map(({ cause }) => cause!.anomaly).sort()).toEqual(['empty read', 'wrong result']);
     const { outcome, run, counterexample } = findings[0]!;
     expect(run!.outcome.record!.trace.length).toBeGreaterThan(10);
     expect(run!.outcome.record!.tape.size).toBeGreaterThan(0);

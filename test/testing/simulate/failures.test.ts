@@ -22,7 +22,7 @@ const additions = (type: string, isFaulty: boolean, onRun?: () => void) => async
 test('a failure that is rare gets a line below a frequent one', async () => {
   const { message } = await failure({ faults: [], seeds: 40 }, (sim) => {
     const number = Math.floor(10 * Math.random());
-    if (number === 0) throw new Error('the rare bug');
+    if (number === 9) throw new Error('the rare bug');
     if (number < 8) throw new Error(`the frequent bug ${sim.now}`);
   });
   expect(message).toMatch(/^the frequent bug/);

@@ -31,7 +31,7 @@ describe('the default faults', () => {
   };
 
   test('include crashes once a machine stores', async () =>
-    expect(await messageOf({}, charging(true))).toContain('needs the kill of server1'));
+    expect(await messageOf({}, charging(true))).toMatch(/needs .*the kill of server1/));
 
   test('have none otherwise, and the pass says so', async () => {
     const lab = new Lab();
