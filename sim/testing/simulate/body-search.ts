@@ -10,7 +10,7 @@ import { holdsObjects } from '../../engine/scenario/machines/objects.ts';
 import { longFaultUsMin } from '../../engine/search/nemesis/lengths.ts';
 import { minimal } from '../../engine/search/shrink/minimal.ts';
 import { asShrunk } from '../../engine/search/shrink/shrunk.ts';
-import type { CalmSteps } from '../../engine/search/step-faults/long-faults.ts';
+import type { CalmSteps, LongAim } from '../../engine/search/step-faults/long-faults.ts';
 import { lingerUsMax, StepFaults, type StepPlan } from '../../engine/search/step-faults/step-faults.ts';
 import { hasOnlyWarnings } from '../../engine/search/sweep.ts';
 import { testCheck } from '../../engine/verdict/results.ts';
@@ -122,16 +122,18 @@ export class BodySearch implements Search<StepPlan> {
   }
 
   /** Undefined if the seed has no long faults. They are aimed at messages, so a body without any has none. */
-  async #aimsOfLongFaults({ seed, plan }: TestCase<StepPlan>): Promise<CalmSteps | undefined> {
+  async #aimsOfLongFaults({ seed, plan }: TestCase<StepPlan>): Promise<LongAim | undefined> {
     if (plan !== undefined || !this.#loaded.scenario.nemesis || Number(seed) % seedsPerLongSeed !== 0)
       return undefined;
     const calm = { ...caseOf<StepPlan>('1'), plan: { paceUs: 0, lingerUs: lingerUsMax, faults: [] } };
     this.#calmSteps ??= (await this.#runner.muted(() => this.run(calm))).steps;
-    return this.#calmSteps === unknownSteps || this.#calmSteps.routes.size > 0 ? this.#calmSteps : undefined;
+    return this.#calmSteps === unknownSteps || this.#calmSteps.routes.size > 0
+      ? { ...this.#calmSteps, turn: Math.max(0, Number(seed) / seedsPerLongSeed - 1) }
+      : undefined;
   }
 
   /** @param parts is filled in when the run starts */
-  #driverFor({ drawn, plan }: TestCase<StepPlan>, parts: Parts, long: CalmSteps | undefined): Driver {
+  #driverFor({ drawn, plan }: TestCase<StepPlan>, parts: Parts, long: LongAim | undefined): Driver {
     const { scenario, catalogue } = this.#loaded;
     const hasScenario = !holdsObjects(scenario.machines);
     const recording = scenario.checks.some(({ name }) => 'fits' in catalogue.checks.get(name)!)

@@ -1,8 +1,9 @@
 /**
- * Chooses the faults of the seeds that look for what only a long fault shows, such as a lease that has run out. They have seeds of their own,
- * because a long fault takes up the time in which short ones would have found other bugs.
+ * Chooses the faults of the seeds that look for what only a long fault shows, such as a lease that has run out. Only some seeds have them,
+ * because a long fault takes up time in which short ones would have found other bugs.
  *
- * A run only has room for one or two. So each seed aims at one *route*, and a rare route is as likely as that of the heartbeats.
+ * A run only has room for one or two. So each seed aims at one *route*, and a rare route counts as much as that of the heartbeats. The seeds
+ * take turns: every route gets the most revealing fault before any gets the next one.
  */
 import type { RandomStream } from '../../kernel/choices.ts';
 import type { Nemesis } from '../../world/faults/nemesis.ts';
@@ -20,6 +21,12 @@ export interface CalmSteps {
   readonly routes: ReadonlyMap<string, number>;
   /** When a fault could last have been aimed at a step. */
   readonly lastUs: number;
+}
+
+/** Where a seed aims its long faults. */
+export interface LongAim extends CalmSteps {
+  /** How many seeds with long faults come before it. */
+  readonly turn: number;
 }
 
 /** The *route* of a message is its kind, and the groups of its two machines. An answer has none. */
@@ -43,6 +50,7 @@ const pauseDelaysUs = [0, 0, 0, 10_000];
 /** A held message arrives when its sender goes on, or this much later. */
 const leadsUs = [0, 1_000_000];
 
+/** The most revealing first. */
 const longFaults: readonly LongFault[] = [
   // To the others, the sender has stalled between a check and the message that rests on it.
   {
@@ -58,6 +66,13 @@ const longFaults: readonly LongFault[] = [
     weight: 4,
     draw: ({ message, random }) => [
       { fault: build.pause(message.from), afterUs: random.pick(pauseDelaysUs) },
+    ],
+  },
+  {
+    needs: [['clock', 'offset']],
+    weight: 2,
+    draw: ({ message, forUs, random }) => [
+      { fault: build.clockJump(message.from, random.pick([forUs, -forUs])) },
     ],
   },
   {
@@ -77,14 +92,10 @@ const longFaults: readonly LongFault[] = [
       { fault: drawFor(nemesis, 'kill', [random.pick([from, to])])!.fault },
     ],
   },
-  {
-    needs: [['clock', 'offset']],
-    weight: 2,
-    draw: ({ message, forUs, random }) => [
-      { fault: build.clockJump(message.from, random.pick([forUs, -forUs])) },
-    ],
-  },
 ];
+
+/** Each as often as its weight says, and none twice before all have had a turn. */
+const rotation = [0, 1, 2, 3].flatMap((round) => longFaults.filter(({ weight }) => weight > round));
 
 /** The fault hits one of the first messages of its route, which leaves it room to end before the test does. */
 const nthMax = 8;
@@ -98,24 +109,24 @@ export class LongFaultChooser implements FaultChooser {
   readonly #odds: number;
   readonly #drawLengthUs: () => number;
   readonly #knownRoutes: Set<string>;
-  /** The route that this seed aims at, and how many of its messages are to pass first. */
-  readonly #aim: { readonly route: string; left: number } | undefined;
+  /** The route that this seed aims at, its place in the rotation, and how many of its messages are to pass first. */
+  readonly #aim: { readonly route: string; readonly place: number; left: number } | undefined;
   #choices = 0;
 
-  constructor({ world, nemesis }: NemesisRun, random: RandomStream, { routes, lastUs }: CalmSteps) {
+  constructor({ world, nemesis }: NemesisRun, random: RandomStream, { routes, lastUs, turn }: LongAim) {
     [this.#nemesis, this.#random, this.#knownRoutes] = [nemesis, random, new Set(routes.keys())];
     this.#odds = random.pick(newRouteOdds);
     this.#drawLengthUs = watchLongLengths(world, lastUs, random);
     if (routes.size === 0) return;
-    const [route, count] = random.pick([...routes]);
-    this.#aim = { route, left: random.below(Math.min(count, nthMax)) };
+    const [route, count] = [...routes][turn % routes.size]!;
+    this.#aim = { route, place: Math.floor(turn / routes.size), left: random.below(Math.min(count, nthMax)) };
   }
 
   choose({ message }: TestStep): ChosenFault[] {
     const [nemesis, random] = [this.#nemesis, this.#random];
     if (message === undefined || this.#choices >= choicesMax || !this.#isDue(routeOf(message))) return [];
     const { permissions } = nemesis;
-    const allowed = longFaults.filter(({ needs }) =>
+    const allowed = rotation.filter(({ needs }) =>
       needs.every(
         ([kind, variant]) => permissions.allows(kind, variant) && !permissions.spares(message.from, kind),
       ),
@@ -123,7 +134,10 @@ export class LongFaultChooser implements FaultChooser {
     if (allowed.length === 0) return [];
     this.#choices += 1;
     const forUs = Math.min(this.#drawLengthUs(), nemesis.spec.outageUsMax ?? Infinity);
-    const { draw } = random.pick(allowed.flatMap((each) => Array<LongFault>(each.weight).fill(each)));
+    const { draw } =
+      this.#aim !== undefined && routeOf(message) === this.#aim.route
+        ? allowed[this.#aim.place % allowed.length]!
+        : random.pick(allowed);
     return draw({ message, forUs, random, nemesis }).map((each) => ({ forUs, ...each }));
   }
 

@@ -15,7 +15,7 @@ import { after } from '../nemesis/script.ts';
 import { type ComingEffect, type PeerMessage, watchSteps } from '../nemesis/steps.ts';
 import type { StepType } from '../nemesis/table.ts';
 import { type ChosenFault, type FaultChooser, StepFaultChooser, type TestStep } from './chooser.ts';
-import { type CalmSteps, LongFaultChooser, routeOf } from './long-faults.ts';
+import { type LongAim, LongFaultChooser, routeOf } from './long-faults.ts';
 
 export interface PlannedStepFault extends ChosenFault {
   /** Its step, as in `n1 sends vote to n2`. */
@@ -40,8 +40,8 @@ interface StepOptions {
   readonly isMidTurn: boolean;
   /** The faults to repeat. Without it, the seed chooses them. */
   readonly plan?: StepPlan | undefined;
-  /** Given if the seed is to choose long faults: what is known about the steps that it can aim them at. */
-  readonly long?: CalmSteps | undefined;
+  /** Given if the seed is to choose long faults. */
+  readonly long?: LongAim | undefined;
 }
 
 const pacesUs = [0, 0, 5_000, 50_000, 300_000];
@@ -64,7 +64,8 @@ export class StepFaults {
   readonly #run: RunContext;
   readonly #nemesis: Nemesis;
   readonly #given: StepPlan | undefined;
-  readonly #chooser: FaultChooser;
+  /** The first that chooses anything at a step decides. */
+  readonly #choosers: readonly FaultChooser[];
   readonly #paceUs: number;
   /** How often each step has occurred. */
   readonly #steps = new Map<string, number>();
@@ -80,10 +81,10 @@ export class StepFaults {
     [this.#run, this.#nemesis, this.#given] = [run, nemesis, plan];
     this.#paceUs = plan?.paceUs ?? random.pick(pacesUs);
     this.#isLong = long !== undefined;
-    this.#chooser =
-      long !== undefined
-        ? new LongFaultChooser({ ...run, nemesis }, random, long)
-        : new StepFaultChooser({ ...run, nemesis }, random, kinds);
+    const short = new StepFaultChooser({ ...run, nemesis }, random, kinds);
+    const own = world.choices.stream('long faults');
+    this.#choosers =
+      long === undefined ? [short] : [new LongFaultChooser({ ...run, nemesis }, own, long), short];
     world.observers.hearsAllData = true;
     watchSteps(world, {
       sent: (message) => this.#sent(message),
@@ -194,7 +195,13 @@ export class StepFaults {
         if (planned.nth === nth && planned.at === at) this.#start(planned, step);
       return;
     }
-    const chosen = this.injected.length < faultsMax ? this.#chooser.choose(step, kind) : [];
+    const chosen =
+      this.injected.length < faultsMax
+        ? (this.#choosers
+            .values()
+            .map((each) => each.choose(step, kind))
+            .find(({ length }) => length > 0) ?? [])
+        : [];
     if (chosen.length > 0 && this.injected.filter(({ started }) => isInForce(started)).length < inForceMax)
       for (const each of chosen) this.#start({ at, nth, ...each }, step);
   }
