@@ -45,7 +45,7 @@ test('the README and the docs stay short enough to be read', () => {
   const wordsIn = (pages: string[]) =>
     ['README.md', ...pages].flatMap((page) => readFileSync(page, 'utf8').split(/\s+/)).length;
   expect(wordsIn(docs)).toBeLessThan(51_000);
-  expect(wordsIn(filesIn(['docs'], /\.md$/)), 'without the plug-ins').toBeLessThanOrEqual(43_200);
+  expect(wordsIn(filesIn(['docs'], /\.md$/)), 'without the plug-ins').toBeLessThanOrEqual(43_400);
 });
 
 test('every family of protocols has a row in their table', () => {

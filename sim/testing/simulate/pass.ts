@@ -53,7 +53,7 @@ export function passText(
   return [
     `Passed ${counted(runs.length, 'run')}`.concat(
       tried.length > 0
-        ? ` with ${listed(tried)}. The longest fault lasted ${roughly(longestUs)}.`
+        ? ` with ${listed(tried)}.${longestUs > 0 ? ` The longest fault lasted ${roughly(longestUs)}.` : ''}`
         : ' without faults.',
     ),
     sentence('Not tried:', untried),
