@@ -31,6 +31,8 @@ export interface DistinctStep {
   readonly receiver?: string | undefined;
   /** Whether the machine has already sent a message at the same instant. Only a crash can come between the two. */
   readonly followsMessage: boolean;
+  /** Whether the sender of a segment has opened several connections to its receiver. */
+  readonly sharesLink: boolean;
   /** Whether the client whose operation is watched waits for a call that it can cancel. */
   readonly isCancellable: boolean;
 }

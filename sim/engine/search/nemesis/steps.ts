@@ -9,6 +9,7 @@ import { Timeouts } from '../../world/machines/timeouts.ts';
 import type { MessageKind, Packet } from '../../world/network/packet.ts';
 import type { Subscriber } from '../../world/observers.ts';
 import { Segment } from '../../world/sockets/segments.ts';
+import { Tcp } from '../../world/sockets/tcp.ts';
 import type { World } from '../../world/world.ts';
 
 export interface PeerMessage {
@@ -110,6 +111,12 @@ export function watchTimeouts({ world, kind }: RunContext): Timeouts {
 /** Whether TCP carries a packet, which repeats lost ones and ignores copies. */
 export const isStreamed = ({ kind, carrier }: Packet): boolean =>
   kind.name.startsWith('tcp/') || carrier instanceof Segment;
+
+/** How many TCP connections the sender of a message has opened to its receiver. */
+export const connectionsOf = ({ from, to }: PeerMessage): number =>
+  [...(from.world as World).network.stackOf(from.index).open].filter(
+    (each) => each instanceof Tcp && each.hasDialled && each.to === to.index,
+  ).length;
 
 export const isReply = ({ role }: Packet): boolean => role !== 'send' && role !== 'call';
 

@@ -41,6 +41,8 @@ export abstract class Tcp implements SegmentSender, Waiter {
   /** The machines of this end and of the other one. */
   readonly from: number;
   readonly to: number;
+  /** Whether this end has opened the connection. */
+  hasDialled = false;
   state: 'connecting' | 'accepting' | 'open' | 'closed' = 'connecting';
   /** Known once a segment of the other end has arrived. */
   peer: this | undefined = undefined;
@@ -138,6 +140,7 @@ export abstract class Tcp implements SegmentSender, Waiter {
 
   /** @param retries how often SYN is sent again */
   connect(retries: number): void {
+    this.hasDialled = true;
     invariant(this.state === 'connecting' && this.peer === undefined, 'a socket connects only once');
     this.#retriesMax = retries;
     this.#report('sent');

@@ -42,6 +42,13 @@ describe('clients', () => {
     expect(await resultOf({ ...sessions(bug), without: ['client'] })).toBe('passed');
   });
 
+  test('one connection is delayed while another goes on', async () => {
+    onlyFaults('delayed connection', 'long wait');
+    const system = sessions('confirms a write on another connection');
+    expect(await resultOf({ ...system, nemesis: { faults: ['packet'] } })).toBe('linearizable');
+    expect(await resultOf(system)).toBe('passed');
+  });
+
   test('a call that times out is cancelled', async () => {
     onlyFaults('late message');
     const bug = 'leaves the answer to a cancelled call unread';

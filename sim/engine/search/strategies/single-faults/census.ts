@@ -70,6 +70,7 @@ const idleStep = (actor: string): DistinctStep => ({
   type: 'idle',
   actor,
   followsMessage: false,
+  sharesLink: false,
   isCancellable: false,
 });
 

@@ -5,7 +5,7 @@ import { operatorId } from '../../../scenario/hosts.ts';
 import type { TurnPoint } from '../../../world/faults/context.ts';
 import type { Machine } from '../../../world/machines/machine.ts';
 import type { Attacker } from '../../nemesis/attacker.ts';
-import { isStreamed, type PeerMessage, watchSteps } from '../../nemesis/steps.ts';
+import { connectionsOf, isStreamed, type PeerMessage, watchSteps } from '../../nemesis/steps.ts';
 
 // Each name of a role has a space in it, so that it cannot be the name of a machine.
 /** The roles of clients: the one whose operation is watched, any other, and those that hold a lock and wait for it. */
@@ -117,6 +117,7 @@ export function watchNamedSteps(
       actor,
       receiver,
       followsMessage: lastSentUs.get(machine) === world.nowUs,
+      sharesLink: type === 'segment' && connectionsOf(message!) > 1,
       isCancellable: caller.client !== undefined && world.programs.cancellableCalls.has(caller.client.id),
     };
     if (message) lastSentUs.set(machine, world.nowUs);

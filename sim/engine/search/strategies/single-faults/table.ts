@@ -261,6 +261,15 @@ export const singleFaultTable: readonly SingleFault[] = [
     start: ({ attacker, message }) => attacker.faults.hold(message!),
   },
   {
+    // What is sent later on another connection arrives first.
+    name: 'delayed connection',
+    lasts: 'long',
+    needs: ['packet', 'delay'],
+    target: 'link',
+    suits: ({ sharesLink, activity }) => sharesLink && activity !== 'rest',
+    start: ({ attacker, message }) => attacker.faults.start(build.message('held', message!)),
+  },
+  {
     name: 'late message',
     lasts: 'long',
     needs: ['partition', 'one-way'],
