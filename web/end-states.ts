@@ -93,6 +93,8 @@ export interface EndState {
   readonly told: readonly string[];
   readonly effects: readonly ShownEffect[];
   readonly verdict: EndVerdict;
+  /** Set for the usual state if a queue gives up a job even without a fault, so that the work is not done there. */
+  readonly hasFailedJob?: true;
   /** The simplest faults that lead there. */
   readonly faults: readonly StepFault[];
   /** The name of its finding. Absent if it passes, or if the scenario has no model by which to judge it. */

@@ -14,6 +14,7 @@ import {
 } from './results.ts';
 import type { WebScenario } from './scenario.ts';
 import { isLimited } from './sweep.ts';
+import { recoverySeed } from './without-model.ts';
 
 export interface WebFacts extends SweepFacts {
   /** The routes that write, and that the scenario should request, but does not. */
@@ -32,6 +33,8 @@ export type WebReason =
   | { readonly type: 'web/unknown-route'; readonly route: string; readonly failure: SweepReason }
   /** Work can end in states that neither pass nor fail by themselves, and that nobody has accepted. */
   | { readonly type: 'web/open-end-states'; readonly count: number }
+  /** The work of these routes can be lost, and the scenario has no model by which that would fail. */
+  | { readonly type: 'web/unjudged-loss'; readonly routes: readonly string[] }
   /** Queued work has never ended in these places, so some experiments were not compared. */
   | { readonly type: 'web/unfinished-work'; readonly places: readonly string[] }
   /** A limit on logins seems to have left a client without a valid session. */
@@ -68,7 +71,11 @@ export function untestedIn(
   const undecided = distinctBy(outcomes.flatMap((outcome) => resultsOf(outcome).undecidedSuspects ?? []));
   const [lockOut] = outcomes.flatMap((outcome) => resultsOf(outcome).lockOut ?? []);
   const places = unfinishedAmong(outcomes.flatMap((outcome) => resultsOf(outcome).notCompared ?? []));
+  const losing = outcomes
+    .flatMap((outcome) => (outcome.seed === recoverySeed && resultsOf(outcome).endStates) || [])
+    .flatMap(({ route, states }) => (states.some(({ verdict }) => verdict === 'lost') ? route : []));
   return [
+    ...(losing.length === 0 ? [] : [{ type: 'web/unjudged-loss' as const, routes: distinctBy(losing) }]),
     ...(places.length === 0 ? [] : [{ type: 'web/unfinished-work' as const, places }]),
     ...(lockOut === undefined ? [] : [{ type: 'web/locked-out' as const, text: lockOut }]),
     ...(count === 0 ? [] : [{ type: 'web/open-end-states' as const, count }]),

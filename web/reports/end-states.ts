@@ -25,7 +25,7 @@ export interface EndStateGrid {
 }
 
 export interface EndStateRow {
-  /** `unjudged`: the scenario has no model. */
+  /** `unjudged`: the scenario has no model, or the data is as usual although a job has failed. */
   readonly standing: 'good' | 'open' | 'bad' | 'unjudged';
   readonly verdict: string;
   /** For each column, a line for each kind of row or call. */
@@ -150,8 +150,11 @@ function remainingText({ stage, faults }: NonNullable<EndStateTable['remaining']
 }
 
 function withStanding(row: EndStateRow, state: EndState, findings: readonly ReportedFinding[]): EndStateRow {
+  if (state.verdict === 'complete' && state.hasFailedJob)
+    return { ...row, standing: 'unjudged', verdict: 'failed job' };
   if (passes(state.verdict)) return row;
-  if (state.finding === undefined) return { ...row, standing: 'unjudged' };
+  if (state.finding === undefined)
+    return { ...row, standing: state.verdict === 'lost' ? 'open' : 'unjudged' };
   const { accepted, isOpen, file, replay } =
     findings.find(({ cause }) => cause?.name === state.finding) ?? {};
   if (accepted) return { ...row, standing: 'good', verdict: 'accepted' };

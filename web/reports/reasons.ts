@@ -27,6 +27,8 @@ export function webReasonText(reason: WebReason): string {
       return reason.text;
     case 'web/open-end-states':
       return `after a fault, the work can end in ${counted(reason.count, 'state')} that only you can judge`;
+    case 'web/unjudged-loss':
+      return `after a fault, ${abridged(reason.routes)} can succeed although its work is lost, and no invariant notices that`;
     case 'web/undecided-suspect':
       return `the search suspects "${reason.name}", but could not check that from a fresh start: ${reason.reasons.map((each) => reasonText(each)).join('; ')}`;
     case 'web/hidden-by-finding':
@@ -81,6 +83,8 @@ const advice: Partial<Record<WebReason['type'], string>> = {
     'Let the service allow more logins under test, so that all clients take part in the collisions.',
   'web/open-end-states':
     'Look at the rows with a question mark. Fix those that are wrong, and accept the others. From then on, any new one fails.',
+  'web/unjudged-loss':
+    'Add "model: self" to the workload. Each row of lost work then fails with a replay, and you can accept those that are intended.',
   'web/never-collided': `Add a request that writes, and use at least two clients. ${waiver}`,
   'web/lost-premise': outdatedTestAdvice,
   'web/kept-apart':

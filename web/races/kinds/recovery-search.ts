@@ -377,12 +377,14 @@ export class RecoverySearch {
 
   #conclude(): void {
     const [tried, { lens, usual, plain, restUs }] = [this.#tried, this.#reference];
+    const hasFailedJob = lens.hasFailedJobIn(usual);
     const states = [...this.#rows.values()]
       .toSorted((left, right) => rankOf(left) - rankOf(right))
       .map((row): EndState => {
         const finding = this.#findingOf(row)?.name;
         return {
           ...endStateOf(row.ending.state, row.ending.verdict, row.experiment.faults),
+          ...(hasFailedJob && row.ending.verdict === 'complete' && { hasFailedJob }),
           ...(finding && { finding }),
         };
       });

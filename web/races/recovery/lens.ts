@@ -147,6 +147,16 @@ export class Lens {
     return distinctBy(effects.filter((outline) => !this.#ambient.has(outline))).sort();
   }
 
+  /** Whether a library has marked a job as given up, by the name of a key or a word in a row. */
+  hasFailedJobIn({ changes }: WorkSoFar): boolean {
+    return changes
+      .filter((change) => this.#libraryOf(change) && change.after !== undefined)
+      .flatMap((change) => this.#ofLibrary(change))
+      .filter((effect) => !this.#ambient.has(outlineOf(effect)))
+      .flatMap(({ place, fields }) => [place, ...fields.map(({ value }) => String(value))])
+      .some((name) => /(^|[:/])(failed|dead|discarded)$/i.test(name));
+  }
+
   /** The keys that a state only leaves out because they are about to expire. */
   expiringIn({ changes }: WorkSoFar): Change[] {
     return changes.filter(

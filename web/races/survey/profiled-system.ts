@@ -77,8 +77,13 @@ export class ProfiledSystem {
     );
     const isWatched = intersect(changed, this.facts.polled) && readWriteSet.filter(publishes).length > 1;
     const beginsLater = (readWriteSet.find(publishes)?.atUs ?? 0) > operation.returnUs! + quietUs;
+    // With a model, the experiments of the kind `fault` break such a request, and hand it over if it is torn.
+    const endsLater =
+      this.system.lacksModel === true &&
+      readWriteSet.some((access) => publishes(access) && access.atUs > operation.returnUs!);
     const goesOn =
       beginsLater ||
+      endsLater ||
       this.facts.slow.has(situation) ||
       declaresBackground(this.system, operation) ||
       changedBy(background).some((place) => !this.ambient.includes(place));

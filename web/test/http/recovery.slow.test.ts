@@ -77,6 +77,42 @@ nemesis: { faults: [pause] }`,
   });
 });
 
+describe('a scenario with an invariant and no model', () => {
+  function scenario(rule: string) {
+    write(
+      'shop.mjs',
+      `import { createServer } from 'node:http';
+      import { writeFileSync } from 'node:fs';
+      createServer((_, response) => {
+        writeFileSync('/order', '{ "status": "new" }');
+        response.writeHead(201).end();
+        setTimeout(async () => {
+          for (const step of ['charges', 'receipts']) await fetch('http://bank/' + step, { method: 'POST' });
+        }, 200);
+      }).listen(80);`,
+    );
+    write(
+      'bank.mjs',
+      `export const few = ({ calls }) => calls('bank').length < 1000;
+      export const even = ({ calls }) => calls('bank').length % 2 === 0;`,
+    );
+    return write(
+      'shop.yaml',
+      `machines: { shop: ./shop.mjs, bank: { routes: { POST /charges: {}, POST /receipts: {} }, faults: {} } }
+workload: { clients: 1, requests: { order: 'POST http://shop/' } }
+invariants: { rule: { run: ./bank.mjs#${rule}, when: after-recovery } }
+nemesis: { faults: [kill] }`,
+    );
+  }
+
+  test('lists the end states of work that goes on after its response, and does not pass if that is lost', async () => {
+    const { code, out } = await skerry('run', scenario('few'), '--seed', 'recovery');
+    expect(out).toContain('POST / can succeed although its work is lost');
+    expect(out).toMatch(/\? lost work +success/);
+    expect(code).toBe(2);
+  });
+});
+
 describe.runIf(hasPackages && hasServers)(`a worker on Redis (${withoutPackages}; ${withoutServers})`, () => {
   beforeAll(() => {
     symlinkSync(inPackages('node_modules'), join(folder, 'node_modules'));

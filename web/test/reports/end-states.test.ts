@@ -95,6 +95,14 @@ test('the row of a finding says how to replay it', () => {
   expect(gridLines(summary!, plainStyle).at(-1)!.trim()).toBe('replay: skerry replay lost.json');
 });
 
+test('the usual state is not called done if its job has failed', () => {
+  const states = [{ ...stateWith(), verdict: 'complete', hasFailedJob: true }];
+  const outcomes = [{ violations: [], methodResults: { endStates: [{ states, runs: {}, restUs: 0 }] } }];
+  expect(
+    endStateSummaries({ sweep: { outcomes }, findings: [], scenario: { workload: {} } } as unknown as Result),
+  ).toMatchObject([{ rows: [{ standing: 'unjudged', verdict: 'failed job' }] }]);
+});
+
 test('two seeds whose writes come in different orders share a table and its rows', () => {
   const effects = [added('db/order', {}), added('db/payment', {})];
   const causeOf = (name: string) => ({ name, identity: { kind: 'end state', details: ['nothing is done'] } });
