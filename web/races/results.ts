@@ -174,11 +174,13 @@ export type ExemptionName =
  * - `unpaired`: a second request for the same work is refused.
  * - `loop-steps`: the work repeats a step, and faults were injected into only some of the repetitions.
  * - `second-faults`: a second fault was injected into only some of the steps of recovery.
+ * - `over-budget`: the seed `recovery` has used up its runs for a request.
  * - `missed`: a step did not recur in the run that was meant to inject a fault into it.
  * - `other-state`: a regression test reached an end state that only a full search can judge.
  */
 export type RecoveryOmission =
-  'texts' | ('unbroken' | 'unpaired' | 'loop-steps' | 'second-faults' | 'missed' | 'other-state');
+  | 'texts'
+  | ('unbroken' | 'unpaired' | 'loop-steps' | 'second-faults' | 'over-budget' | 'missed' | 'other-state');
 
 /** Something that was not tested or compared, so a passing result does not cover it. */
 export interface Omission {

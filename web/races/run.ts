@@ -416,6 +416,7 @@ class RaceRun {
       lab,
       allowed: allowedIn(this.#system, survey.permitted),
       others: othersIn(profiled),
+      budgetShares: this.#lacksModel ? parts[index]!.length : undefined,
     });
     const opening = index === 0 && this.#options.hasBudget ? openingOf(parts.flat()) : [];
     await search.workThrough([...opening, ...parts[index]!]);

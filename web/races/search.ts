@@ -208,6 +208,7 @@ export class AgendaSearch {
   /** Like `tryEach`, and then makes sure that no suspect has hidden anything. */
   async workThrough(items: readonly AgendaItem[]): Promise<void> {
     await this.tryEach(items.values());
+    if (this.#hasFoundEnough) return;
     // Suspects that turn out to be false, or mere warnings, must not hide the schedules after them.
     for (const [item, tried] of this.tried) {
       if (!tried.isCutShort || this.#stoppedBy(tried)) continue;
@@ -265,6 +266,7 @@ export class AgendaSearch {
     const tried = await item.search({
       ...context,
       confirmSoFar,
+      hasFoundEnough: () => this.#hasFoundEnough,
       onAttempt: (attempt) => this.tried.set(item, attempt),
     });
     this.tried.set(item, tried);
@@ -272,7 +274,14 @@ export class AgendaSearch {
     return tried;
   }
 
+  /** Without a model, no end state counts as damage, so a failure cannot be outdone by a later one. */
+  get #hasFoundEnough(): boolean {
+    const { stopsAtDamage, system } = this.#context;
+    return stopsAtDamage === true && system.lacksModel === true && this.findings.some(isFailure);
+  }
+
   get #shouldStop(): boolean {
+    if (this.#hasFoundEnough) return true;
     return this.#context.stopsAtDamage === true && this.findings.some(({ violation }) => isDamage(violation));
   }
 

@@ -49,6 +49,7 @@ const titles: Readonly<Record<Omission['reason'], string>> = {
   unbroken: 'faults in work that fails or never ends even without them',
   unpaired: 'two pieces of work, since the second is refused',
   'second-faults': 'some of the faults during a recovery',
+  'over-budget': 'the faults beyond the budget of the seed recovery (model: self tries them all)',
   missed: 'some faults whose step did not occur again',
   'other-state': 'an end state that only a sweep of the whole scenario judges',
   unfinished: 'experiments whose queued work never ended',

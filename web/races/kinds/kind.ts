@@ -103,6 +103,10 @@ export interface SearchContext extends SharedMeans {
   readonly isExhaustive: boolean;
   /** Whether the sweep ends at the first confirmed bug that damages data. */
   readonly stopsAtDamage?: boolean;
+  /** Whether the sweep has a confirmed failure at which it ends, so that the item need not go on. */
+  hasFoundEnough?(): boolean;
+  /** Set if the searches for end states have a budget: how many of them share it. */
+  readonly budgetShares?: number | undefined;
   /** Whether every pair of requests also gets the schedules that switch between the two several times. */
   readonly isThorough?: boolean;
   /** Whether a search for end states pauses after its first few faults. */

@@ -32,7 +32,7 @@ import type { SearchContext, TriedItem } from './kind.ts';
 
 /**
  * The minimum budget of runs with a second fault. It rises to the number of runs with one fault, if that is higher. Runs are much cheaper
- * without a database server.
+ * without a database server. If the searches have a budget, they share this many runs for each of their three stages.
  */
 const secondFaultsMin = { withServers: 40, without: 150 };
 /** How many faults the opening of a search tries. */
@@ -81,12 +81,15 @@ export class RecoverySearch {
   #tried!: TriedItem;
   /** The single faults that are still to be tried, and what the earlier ones have caused. */
   readonly #plans: StepFault[][];
+  readonly #turns = new Map<string, number>();
   readonly #courses: Course[] = [];
   readonly #rows = new Map<string, Row>();
   /** The states that had to be reached again from a fresh start, once for each attempt. */
   readonly #warned: WorkEnding[] = [];
   /** The experiments that may have left something behind in the present world. */
   #earlier: RecoveryExperiment[] = [];
+  /** How many experiments each stage has begun. Unlike `#runs`, this counts those whose faults have missed. */
+  readonly #begun = { once: 0, twice: 0, paired: 0 };
   readonly #runs = { once: 0, twice: 0, paired: 0 };
   #remaining: EndStateTable['remaining'];
   /** The faults after which the same work could no longer be done. */
@@ -148,7 +151,7 @@ export class RecoverySearch {
     const plans = this.#plans;
     const most = this.#context.isOpening ? openingFaults : Number.POSITIVE_INFINITY;
     for (let count = 0; count < most && plans.length > 0; count += 1) {
-      const plan = plans.shift()!;
+      const plan = this.#takePlan();
       const work = await this.#try({ ...plain, faults: plan }, 'once', plans.length + 1);
       if (work === undefined) continue;
       // Restarting an idle program is not a fault in itself. It reveals the program's connection attempts, so queue faults for those.
@@ -161,13 +164,20 @@ export class RecoverySearch {
     }
   }
 
+  /** Under a budget, the kinds of fault take turns. Otherwise crashes, which come first, would use it up. */
+  #takePlan(): StepFault[] {
+    if (this.#runsMax === Number.POSITIVE_INFINITY) return this.#plans.shift()!;
+    const kindOf = (plan: StepFault[]) => plan.map(({ by, when, caller }) => [by, when, caller]).join();
+    const turnsOf = (plan: StepFault[]) => this.#turns.get(kindOf(plan)) ?? 0;
+    const plan = this.#plans.reduce((first, other) => (turnsOf(other) < turnsOf(first) ? other : first));
+    this.#turns.set(kindOf(plan), turnsOf(plan) + 1);
+    this.#plans.splice(this.#plans.indexOf(plan), 1);
+    return plan;
+  }
+
   async #breakRecoveries(courses: readonly Course[]): Promise<void> {
     const plans = courses.flatMap(({ faults, next }) => next.map((fault) => [...faults, fault]));
-    const hasServers = Object.keys(this.#permissions.machines).some((entry) => this.#isDatabase(entry));
-    const chosen = mostVaried(
-      plans,
-      Math.max(secondFaultsMin[hasServers ? 'withServers' : 'without'], this.#runs.once),
-    );
+    const chosen = mostVaried(plans, Math.min(this.#runsMax, Math.max(this.#usualRuns, this.#runs.once)));
     if (chosen.length < plans.length)
       this.#omit('second-faults', ` (${plans.length - chosen.length} of ${plans.length} not tried)`);
     for (const [at, faults] of chosen.entries())
@@ -246,6 +256,10 @@ export class RecoverySearch {
   ): Promise<FollowedWork | undefined> {
     const [{ lab, system }, { faults }] = [this.#context, experiment];
     if (this.#endsIn(round)) return undefined;
+    if (++this.#begun[round] > this.#runsMax) {
+      if (this.#begun[round] === this.#runsMax + 1) this.#omit('over-budget');
+      return undefined;
+    }
     this.#remaining = { stage: round, faults: remaining };
     system.announce(`following ${this.#task.name} if ${stepFaultsText(faults)}`);
     const wasFresh = lab.isFresh;
@@ -290,7 +304,7 @@ export class RecoverySearch {
    * once. After a partial write, the remaining single faults are still tried, in case one does worse.
    */
   #endsIn(round: keyof EndStateTable['runs']): boolean {
-    const { stopsAtDamage = false, isExhaustive } = this.#context;
+    const { stopsAtDamage = false, isExhaustive, hasFoundEnough } = this.#context;
     const verdicts = [...this.#rows.values()].flatMap(({ ending }) =>
       this.#task.isWanted(ending) ? ending.verdict : [],
     );
@@ -298,8 +312,20 @@ export class RecoverySearch {
       (verdict) =>
         verdict === 'repeated' || verdict === 'lost' || (verdict === 'partial' && round !== 'once'),
     );
-    this.#tried.isCutShort ||= stopsAtDamage && !isExhaustive && hasFailed;
+    this.#tried.isCutShort ||= (stopsAtDamage && !isExhaustive && hasFailed) || hasFoundEnough?.() === true;
     return this.#tried.isCutShort;
+  }
+
+  get #usualRuns(): number {
+    const hasServers = Object.keys(this.#permissions.machines).some((entry) => this.#isDatabase(entry));
+    return secondFaultsMin[hasServers ? 'withServers' : 'without'];
+  }
+
+  /** The most experiments of one stage. A suspected bug is pursued whatever that costs. */
+  get #runsMax(): number {
+    const { budgetShares, isThorough } = this.#context;
+    if (budgetShares === undefined || isThorough) return Number.POSITIVE_INFINITY;
+    return Math.max(openingFaults, Math.floor(this.#usualRuns / budgetShares));
   }
 
   #isDatabase(entry: string): boolean {

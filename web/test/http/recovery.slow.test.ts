@@ -111,6 +111,18 @@ nemesis: { faults: [kill] }`,
     expect(out).toMatch(/\? lost work +success/);
     expect(code).toBe(2);
   });
+
+  test('stops at its first failure with --bail', async () => {
+    const { code, out } = await skerry(
+      'run',
+      scenario('even'),
+      '--seed',
+      'recovery',
+      '--bail',
+      '--no-shrink',
+    );
+    expect([code, out]).toEqual([1, expect.stringMatching(/leave\s+out\s+--bail/)]);
+  });
 });
 
 describe.runIf(hasPackages && hasServers)(`a worker on Redis (${withoutPackages}; ${withoutServers})`, () => {

@@ -38,13 +38,24 @@ export interface Setting {
   readonly nemesis?: object;
   readonly assumes?: object;
   readonly warnings?: 'fail';
+  /** They are never checked, but give a scenario without a model the seed `recovery`. */
+  readonly invariants?: object;
   readonly [key: string]: unknown;
 }
 
 /** No world of the engine runs, so nothing else of a pump is used. */
 const pump = { nowMs: () => 0, heartbeat: {} } as Pump;
 
-function written({ count = 1, hasServers, mocks = {}, nemesis, assumes, warnings, ...workload }: Setting) {
+function written({
+  count = 1,
+  hasServers,
+  mocks = {},
+  nemesis,
+  assumes,
+  warnings,
+  invariants,
+  ...workload
+}: Setting) {
   const others = Object.entries(mocks).map(([name, faults]) => [name, { routes: { 'POST /': {} }, faults }]);
   return {
     schema: 1,
@@ -58,6 +69,7 @@ function written({ count = 1, hasServers, mocks = {}, nemesis, assumes, warnings
     ...(nemesis && { nemesis }),
     ...(assumes && { assumes }),
     ...(warnings && { warnings }),
+    ...(invariants && { invariants }),
   };
 }
 

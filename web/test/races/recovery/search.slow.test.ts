@@ -396,6 +396,18 @@ test('a write without background work or calls is not followed', async () => {
   expect([resultsOf(outcomes[0]!).endStates, coverage.faults > 0]).toEqual([undefined, true]);
 });
 
+test('the seed "recovery" has a budget, and says so if that leaves out faults', async () => {
+  const service = shop(function* (status) {
+    if (status !== 'new') return;
+    for (const table of 'abcdefghijklmnopqrstuvwxyz') yield* write(`db/${table}`, 1);
+    yield* write('db/order', 'paid');
+  });
+  const setting = { ...crashing, model: undefined, invariants: { paid: { sql: 'select 1' } } };
+  const { endStates, notCompared } = resultsOf((await seedOf('recovery', service, setting)).outcome);
+  expect(Math.max(...Object.values(endStates![0]!.runs))).toBe(40);
+  expect(notCompared).toContainEqual({ reason: 'over-budget', path: ['order'] });
+});
+
 describe('a search that is stopped', () => {
   const forgetful = shop(function* (status) {
     if (status !== 'new') return;
