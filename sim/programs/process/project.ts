@@ -5,7 +5,7 @@
 
 import { createHash } from 'node:crypto';
 import { existsSync, readdirSync, readFileSync, realpathSync, statSync } from 'node:fs';
-import { dirname, join, sep } from 'node:path';
+import { dirname, join, posix, sep } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { getOrCreate } from '../../check/collections.ts';
 import { hashOfContent, noteRead } from '../../platform/files-read.ts';
@@ -89,6 +89,17 @@ export class Project {
   /** Like `pathOf`, but only for the files of modules; any other name stays as it is. */
   knownPathOf(name: string): string {
     return this.#paths.get(name) ?? name;
+  }
+
+  /**
+   * The text of a stack trace names real files, which reports and debuggers need. This leads from such a path, or from one that a library
+   * has derived from it, to the same file on the simulated disk. Any other path stays as it is.
+   */
+  pathFromStack(path: string): string {
+    if (!path.startsWith(this.#root + sep)) return this.knownPathOf(path);
+    const simulated = posix.resolve('/', path.slice(this.#root.length).replaceAll(sep, '/'));
+    // If the project is in /app, the program may have or create a folder of that name, which must stay its own.
+    return this.find(simulated) instanceof Uint8Array && this.find(path) === undefined ? simulated : path;
   }
 
   /** The module that the program means by a path. `/../shared` is `/shared`, so it may be further up. */

@@ -42,6 +42,9 @@ export interface Caller {
   log(call: SystemCall): void;
 }
 
+/** Only the programs of Node have stack traces that name real files. */
+type InitialProject = Pick<Project, 'find' | 'noteRead'> & Partial<Pick<Project, 'pathFromStack'>>;
+
 const folderNamed = (path: string): string => (path === '/' ? path : `${path}/`);
 const parentOf = (path: string): string => path.slice(0, path.lastIndexOf('/')) || '/';
 
@@ -53,10 +56,10 @@ export const storedName = ({ path, inode }: ExistingPath): string =>
 export class FileTree {
   readonly #files: StoredFiles;
   readonly #table: InodeTable;
-  readonly #project: Pick<Project, 'find' | 'noteRead'>;
+  readonly #project: InitialProject;
   readonly #caller: Caller;
 
-  constructor(files: StoredFiles, project: Pick<Project, 'find' | 'noteRead'>, caller: Caller) {
+  constructor(files: StoredFiles, project: InitialProject, caller: Caller) {
     this.#files = files;
     this.#table = InodeTable.of(files, caller.startMs);
     this.#project = project;
@@ -71,7 +74,8 @@ export class FileTree {
     if (given === '') throw errno('ENOENT');
     if (given.length > pathBytesMax) throw errno('ENAMETOOLONG');
     const wantsFolder = given.endsWith('/');
-    const parts = namesIn(given.startsWith('/') ? given : `${this.#caller.cwd()}/${given}`);
+    const path = this.#project.pathFromStack?.(given) ?? given;
+    const parts = namesIn(path.startsWith('/') ? path : `${this.#caller.cwd()}/${path}`);
     let place = this.at('/');
     let followed = 0;
     for (let name = parts.shift(); name !== undefined; name = parts.shift()) {
