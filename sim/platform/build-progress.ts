@@ -9,4 +9,6 @@ export interface BuildProgress {
   /** The number of packages so far. */
   readonly compiled: number;
   readonly isOver: boolean;
+  /** What the user must know about the result. */
+  readonly note?: string;
 }

@@ -8,8 +8,13 @@ import type { Terminal } from './terminal.ts';
 const longBuild = 5;
 
 export function showBuilds(terminal: Terminal): void {
+  const said = new Set<string>();
   subscribe(buildChannel, (message) => {
-    const { name, compiled, isOver } = message as BuildProgress;
+    const { name, compiled, isOver, note } = message as BuildProgress;
+    if (note !== undefined && !said.has(note)) {
+      said.add(note);
+      terminal.say(note);
+    }
     const text = `building ${name}${compiled > 0 ? `   ${counted(compiled, 'package')}` : ''}`;
     if (terminal.isLive)
       terminal.rewrite(isOver ? '' : terminal.sayPalette.faint(text.slice(0, terminal.sayColumns - 1)));

@@ -54,8 +54,8 @@ export async function loadLinuxProgram(
   const { folder } = launch;
   const { processor } = Zygote.ofThread();
   const { command, binaries } = await buildWithCargo({
+    ...launch,
     command: compileLeadingSteps(launch.command, folder, compilerOutputs),
-    folder,
   });
   const mentions = new Mentions(command, folder, [...given.args, ...Object.values(given.env)]);
   if (mentions.texts.some((text) => /(^|[\s;&|(])cargo (\+\S+ )?(run|build)\b/m.test(text)))

@@ -14,6 +14,7 @@ import type { Path } from '../../engine/scenario/problem.ts';
 import type { MissingFeature } from '../../engine/world/programs/missing-features.ts';
 import type { ProcessHost } from '../../engine/world/programs/process-host.ts';
 import { packageAround } from '../../programs/commands/files.ts';
+import type { GoLaunch } from '../../programs/commands/go.ts';
 import { isGoLaunch, launchesOf, type ProgramLaunch } from '../../programs/commands/launches.ts';
 import { CommandError } from '../../programs/commands/shell.ts';
 import type { CompilerOutputs } from '../../programs/linux/command/compilers.ts';
@@ -164,9 +165,35 @@ async function loadSteps(spec: ProgramSpec, setting: CommandSetting): Promise<Lo
   for (const launch of launches) {
     if (launch.sleepSeconds && !sleeps)
       missingFeatures.push({ kind: 'step', name: `sleep ${launch.sleepSeconds}` });
-    programs.push({ ...launch, ...(await loadLaunch(launch, folder, spec, projects)) });
+    const program = await loadLaunch(launch, folder, spec, projects).catch((error) => {
+      if (!isGoLaunch(launch) || launches.length > 1 || isMigration) throw error;
+      return loadNatively(launch, spec, error);
+    });
+    programs.push({ ...launch, ...program });
   }
   return { programs, missingFeatures };
+}
+
+/** Runs a Go program as an executable, if `error` says that it may only build as one. Otherwise throws that error. */
+async function loadNatively(launch: GoLaunch, spec: ProgramSpec, error: unknown): Promise<LoadedProgram> {
+  const { MayBuildNatively } = await import('../../programs/go/build/failures.ts');
+  if (!(error instanceof MayBuildNatively)) throw error;
+  const { buildNatively } = await import('../../programs/go/build/native.ts');
+  const { loadLinuxProgram } = await import('../../programs/linux/load.ts');
+  const binary = buildNatively(launch.target, error);
+  const { start, ...program } = await loadLinuxProgram(
+    { command: binary.path, folder: launch.place.folder, binaries: [binary] },
+    { env: spec.env, args: [...launch.args, ...spec.args] },
+  );
+  return {
+    ...program,
+    start: (host, options) =>
+      start(host, {
+        ...options,
+        argv: [...launch.args, ...options.argv],
+        env: { ...launch.defaults, ...launch.env, ...options.env },
+      }),
+  };
 }
 
 /** @throws CommandError a Go program cannot be built */

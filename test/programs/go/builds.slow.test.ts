@@ -9,10 +9,12 @@ import { afterAll, beforeAll, describe, expect, onTestFinished, test, vi } from 
 import { type BuildProgress, buildChannel } from '../../../sim/platform/build-progress.ts';
 import { goLaunchAt } from '../../../sim/programs/commands/go.ts';
 import { buildGo } from '../../../sim/programs/go/build/build.ts';
+import { findGo } from '../../../sim/programs/go/build/toolchain.ts';
+import { isLinuxAvailable } from '../../../sim/programs/linux/load.ts';
 import { workplace } from '../../cli/skerry.ts';
-import { hasGo, withoutGo } from './installed.ts';
+import { hasGo, running, withoutGo } from './installed.ts';
 
-const { folder, write } = workplace('built');
+const { folder, write, skerry } = workplace('built');
 
 type Files = Readonly<Record<string, string>>;
 
@@ -171,6 +173,25 @@ describe.skipIf(!hasGo)(`a build (${withoutGo})`, () => {
     ['library', { 'a.go': 'package app\n' }, 'library is not a program, but package app'],
   ])('that fails says why: %s', async (name, files, message) => {
     await expect(build(project(name, files))).rejects.toThrow(message);
+  });
+
+  test.runIf(isLinuxAvailable())('that only works natively runs as an executable, and says so', async () => {
+    project('native', { ...importing, 'b/b.go': 'package b\nimport "C"\nfunc F() {}\n' });
+    // A real native build would compile the standard library again, so a shell stands in for its result.
+    write(
+      'stand-in/go',
+      `#!/bin/sh
+      [ "$GOOS" = linux ] && [ "$1" = build ] || exec ${findGo()} "$@"
+      while [ "$1" != -o ]; do shift; done
+      [ -e "$2" ] || cp /bin/sh "$2"`,
+    );
+    chmodSync(join(folder, 'stand-in/go'), 0o755);
+    vi.stubEnv('PATH', `${join(folder, 'stand-in')}:${process.env.PATH}`);
+    onTestFinished(() => void vi.unstubAllEnvs());
+    const scenario = write('native.yaml', running(`STATUS=7 go run ./native -c 'exit $STATUS'`));
+    const { out, error } = await skerry('run', scenario, '--seed', '1', '--no-shrink');
+    expect(error).toContain('runs as a Linux executable, because package example.com/app/b needs cgo');
+    expect(out).toMatch(/exit\D+7\b/);
   });
 });
 

@@ -70,6 +70,9 @@ export const unknownVersion = (version: string, detail: string): CommandError =>
     `use Go 1.${requiredMinor}, for example with GOTOOLCHAIN=go1.${requiredMinor}.0`,
   );
 
+/** A package does not build for WebAssembly, but may well build for this computer. */
+export class MayBuildNatively extends CommandError {}
+
 export interface BuildFailure {
   /** The program, as the user has named it. */
   readonly name: string;
@@ -104,18 +107,18 @@ export function explainFailure({
       : `\nIt is imported by ${importers.reverse().join(', which is imported by ')}.`;
   const exclude = `put the code that ${DepOnly ? 'imports' : 'uses'} it behind //go:build !js, or, ${nativeBuildAdvice(name)}`;
   if (usesCgo)
-    return new CommandError(`${subject} needs cgo, which skerry does not simulate${origin}`, exclude);
+    return new MayBuildNatively(`${subject} needs cgo, which skerry does not simulate${origin}`, exclude);
   const missing = [
     ...new Set(errors.flatMap((line) => /undefined: ((?:syscall|unix)\.\w+)/.exec(line)?.[1] ?? [])),
   ];
   if (missing.length > 0)
-    return new CommandError(
+    return new MayBuildNatively(
       `${subject} needs ${missing.slice(0, errorsShownMax).join(', ')}, which skerry does not simulate${origin}`,
       exclude,
     );
-  const isPortable = failed.IgnoredGoFiles === undefined;
-  return new CommandError(
-    `${subject} cannot be built${isPortable ? '' : ' for WebAssembly'}:${shown}${origin}`,
-    isPortable ? undefined : exclude,
-  );
+  // A mistake is likely in the user's own portable code, but not in somebody else's module.
+  const isOfOthers = failed.Module !== undefined && !failed.Module.Main;
+  return failed.IgnoredGoFiles === undefined && !isOfOthers
+    ? new CommandError(`${subject} cannot be built:${shown}${origin}`)
+    : new MayBuildNatively(`${subject} cannot be built for WebAssembly:${shown}${origin}`, exclude);
 }

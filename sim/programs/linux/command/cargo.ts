@@ -32,9 +32,10 @@ interface Artifact {
 export async function buildWithCargo({
   command,
   folder,
+  binaries: built = [],
 }: LinuxLaunch): Promise<{ command: string; binaries: SoftwareMount[] }> {
   const steps = splitLine(command);
-  const binaries: SoftwareMount[] = [];
+  const binaries = [...built];
   for (const { words } of steps) {
     const at = words.indexOf('cargo');
     const rest = commandsIn(words.slice(at).join(' '))[0]?.words.slice(1) ?? [];

@@ -8,6 +8,7 @@ import { foldersFrom } from '../../../sandbox/modules/resolver.ts';
 import { headOf, isFile, isFolder } from '../../commands/files.ts';
 import { CommandError } from '../../commands/shell.ts';
 import { commandsIn } from '../../process/children/shell.ts';
+import type { SoftwareMount } from '../files/installed.ts';
 import { compiler } from './compilers.ts';
 import { findCommand, isExecutable, Mentions, shellWords } from './search.ts';
 
@@ -15,6 +16,8 @@ import { findCommand, isExecutable, Mentions, shellWords } from './search.ts';
 export interface LinuxLaunch {
   readonly command: string;
   readonly folder: string;
+  /** What has been built for it already. */
+  readonly binaries?: readonly SoftwareMount[];
 }
 
 const projectSigns = [
