@@ -34,7 +34,7 @@ interface BodyRun extends TestRun<StepPlan> {
 
 /** Every seed whose number is a multiple of this has long faults. */
 const seedsPerLongSeed = 4;
-const unknownSteps: CalmSteps = { routes: new Map(), lastUs: 0 };
+const unknownSteps: CalmSteps = { exchanges: new Map(), lastUs: 0 };
 
 interface Parts {
   draws: Draws;
@@ -127,7 +127,7 @@ export class BodySearch implements Search<StepPlan> {
       return undefined;
     const calm = { ...caseOf<StepPlan>('1'), plan: { paceUs: 0, lingerUs: lingerUsMax, faults: [] } };
     this.#calmSteps ??= (await this.#runner.muted(() => this.run(calm))).steps;
-    return this.#calmSteps === unknownSteps || this.#calmSteps.routes.size > 0
+    return this.#calmSteps === unknownSteps || this.#calmSteps.exchanges.size > 0
       ? { ...this.#calmSteps, turn: Math.max(0, Number(seed) / seedsPerLongSeed - 1) }
       : undefined;
   }

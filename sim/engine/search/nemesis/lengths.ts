@@ -58,7 +58,7 @@ export function watchLongLengths(world: World, calmUs: number, random: RandomStr
   return () => {
     const choices = [
       // Each doubling is as likely as the next.
-      () => between(longFaultUsMin, 2 * longFaultUsMin) * 2 ** random.below(4),
+      () => between(longFaultUsMin, 2 * longFaultUsMin) * random.pick([1, 2, 4, 8]),
       ...(timerUs > longFaultUsMin ? [() => Math.ceil(outlastFactor * timerUs)] : []),
     ];
     const leftUs = calmUs - world.nowUs;

@@ -2,8 +2,8 @@
  * Chooses the faults of the seeds that look for what only a long fault shows, such as a lease that has run out. Only some seeds have them,
  * because a long fault takes up time in which short ones would have found other bugs.
  *
- * A run only has room for one or two. So each seed aims at one *route*, and a rare route counts as much as that of the heartbeats. The seeds
- * take turns: every route gets the most revealing fault before any gets the next one.
+ * A run only has room for one or two. So each seed aims at one *exchange*, and a rare exchange counts as much as that of the heartbeats. The seeds
+ * take turns: every exchange gets the most revealing fault before any gets the next one.
  */
 import type { RandomStream } from '../../kernel/choices.ts';
 import type { Nemesis } from '../../world/faults/nemesis.ts';
@@ -17,8 +17,8 @@ import type { ChosenFault, FaultChooser, TestStep } from './chooser.ts';
 
 /** What a test does without faults. */
 export interface CalmSteps {
-  /** How many messages take each route. */
-  readonly routes: ReadonlyMap<string, number>;
+  /** How many messages take each exchange. */
+  readonly exchanges: ReadonlyMap<string, number>;
   /** When a fault could last have been aimed at a step. */
   readonly lastUs: number;
 }
@@ -29,8 +29,8 @@ export interface LongAim extends CalmSteps {
   readonly turn: number;
 }
 
-/** The *route* of a message is its kind, and the groups of its two machines. An answer has none. */
-export const routeOf = ({ from, to, packet }: PeerMessage): string | undefined =>
+/** The *exchange* of a message is its kind, and the groups of its two machines. An answer has none. */
+export const exchangeOf = ({ from, to, packet }: PeerMessage): string | undefined =>
   isReply(packet) ? undefined : `${from.group} ${packet.kind.name} ${to.group}`;
 
 interface LongFault {
@@ -97,10 +97,10 @@ const longFaults: readonly LongFault[] = [
 /** Each as often as its weight says, and none twice before all have had a turn. */
 const rotation = [0, 1, 2, 3].flatMap((round) => longFaults.filter(({ weight }) => weight > round));
 
-/** The fault hits one of the first messages of its route, which leaves it room to end before the test does. */
+/** The fault hits one of the first messages of its exchange, which leaves it room to end before the test does. */
 const nthMax = 8;
-/** A route that a run without faults has not shown, such as that of a takeover, gets a fault with odds of one in so many. */
-const newRouteOdds = [2, 4, 8];
+/** An exchange that a run without faults has not shown, such as that of a takeover, gets a fault with odds of one in so many. */
+const newExchangeOdds = [2, 4, 8];
 const choicesMax = 2;
 
 export class LongFaultChooser implements FaultChooser {
@@ -108,23 +108,27 @@ export class LongFaultChooser implements FaultChooser {
   readonly #random: RandomStream;
   readonly #odds: number;
   readonly #drawLengthUs: () => number;
-  readonly #knownRoutes: Set<string>;
-  /** The route that this seed aims at, its place in the rotation, and how many of its messages are to pass first. */
-  readonly #aim: { readonly route: string; readonly place: number; left: number } | undefined;
+  readonly #knownExchanges: Set<string>;
+  /** The exchange that this seed aims at, its place in the rotation, and how many of its messages are to pass first. */
+  readonly #aim: { readonly exchange: string; readonly place: number; left: number } | undefined;
   #choices = 0;
 
-  constructor({ world, nemesis }: NemesisRun, random: RandomStream, { routes, lastUs, turn }: LongAim) {
-    [this.#nemesis, this.#random, this.#knownRoutes] = [nemesis, random, new Set(routes.keys())];
-    this.#odds = random.pick(newRouteOdds);
+  constructor({ world, nemesis }: NemesisRun, random: RandomStream, { exchanges, lastUs, turn }: LongAim) {
+    [this.#nemesis, this.#random, this.#knownExchanges] = [nemesis, random, new Set(exchanges.keys())];
+    this.#odds = random.pick(newExchangeOdds);
     this.#drawLengthUs = watchLongLengths(world, lastUs, random);
-    if (routes.size === 0) return;
-    const [route, count] = [...routes][turn % routes.size]!;
-    this.#aim = { route, place: Math.floor(turn / routes.size), left: random.below(Math.min(count, nthMax)) };
+    if (exchanges.size === 0) return;
+    const [exchange, count] = [...exchanges][turn % exchanges.size]!;
+    this.#aim = {
+      exchange,
+      place: Math.floor(turn / exchanges.size),
+      left: random.below(Math.min(count, nthMax)),
+    };
   }
 
   choose({ message }: TestStep): ChosenFault[] {
     const [nemesis, random] = [this.#nemesis, this.#random];
-    if (message === undefined || this.#choices >= choicesMax || !this.#isDue(routeOf(message))) return [];
+    if (message === undefined || this.#choices >= choicesMax || !this.#isDue(exchangeOf(message))) return [];
     const { permissions } = nemesis;
     const allowed = rotation.filter(({ needs }) =>
       needs.every(
@@ -135,17 +139,17 @@ export class LongFaultChooser implements FaultChooser {
     this.#choices += 1;
     const forUs = Math.min(this.#drawLengthUs(), nemesis.spec.outageUsMax ?? Infinity);
     const { draw } =
-      this.#aim !== undefined && routeOf(message) === this.#aim.route
+      this.#aim !== undefined && exchangeOf(message) === this.#aim.exchange
         ? allowed[this.#aim.place % allowed.length]!
         : random.pick(allowed);
     return draw({ message, forUs, random, nemesis }).map((each) => ({ forUs, ...each }));
   }
 
-  #isDue(route: string | undefined): boolean {
-    if (route === undefined) return false;
-    if (route === this.#aim?.route) return this.#aim.left-- === 0;
-    if (this.#knownRoutes.has(route)) return false;
-    this.#knownRoutes.add(route);
+  #isDue(exchange: string | undefined): boolean {
+    if (exchange === undefined) return false;
+    if (exchange === this.#aim?.exchange) return this.#aim.left-- === 0;
+    if (this.#knownExchanges.has(exchange)) return false;
+    this.#knownExchanges.add(exchange);
     return this.#random.below(this.#odds) === 0;
   }
 }

@@ -15,7 +15,7 @@ import { after } from '../nemesis/script.ts';
 import { type ComingEffect, type PeerMessage, watchSteps } from '../nemesis/steps.ts';
 import type { StepType } from '../nemesis/table.ts';
 import { type ChosenFault, type FaultChooser, StepFaultChooser, type TestStep } from './chooser.ts';
-import { type LongAim, LongFaultChooser, routeOf } from './long-faults.ts';
+import { exchangeOf, type LongAim, LongFaultChooser } from './long-faults.ts';
 
 export interface PlannedStepFault extends ChosenFault {
   /** Its step, as in `n1 sends vote to n2`. */
@@ -60,7 +60,7 @@ export class StepFaults {
     readonly call: number;
   }[] = [];
   /** The steps so far, if the run follows a plan. */
-  readonly seen = { routes: new Map<string, number>(), lastUs: 0 };
+  readonly seen = { exchanges: new Map<string, number>(), lastUs: 0 };
   readonly #run: RunContext;
   readonly #nemesis: Nemesis;
   readonly #given: StepPlan | undefined;
@@ -207,9 +207,9 @@ export class StepFaults {
   }
 
   #note({ message }: TestStep): void {
-    const [{ seen }, route] = [this, message && routeOf(message)];
+    const [{ seen }, exchange] = [this, message && exchangeOf(message)];
     seen.lastUs = this.#run.world.nowUs;
-    if (route !== undefined) seen.routes.set(route, (seen.routes.get(route) ?? 0) + 1);
+    if (exchange !== undefined) seen.exchanges.set(exchange, (seen.exchanges.get(exchange) ?? 0) + 1);
   }
 
   #start(planned: PlannedStepFault, { type }: TestStep): void {
