@@ -581,6 +581,7 @@ export interface OptionsByWorkload {
     deletes?: number;
     invalidations?: number;
     ttlMax?: string;
+    invalidates?: boolean;
     skewed?: boolean;
     stopAfter?: string;
     concurrency?: number;
@@ -691,6 +692,7 @@ export interface OptionsByObjectWorkload {
     deletes?: number;
     invalidations?: number;
     ttlMax?: string;
+    invalidates?: boolean;
     skewed?: boolean;
     stopAfter?: string;
     concurrency?: number;

@@ -50,7 +50,7 @@ export class Eventually {
     const withinUs = within === undefined ? undefined : microseconds(within);
     const faults = this.#faults;
     // What need not hold for long may be over by the time that the faults are.
-    if (holdUs === undefined) await faults?.linger((us) => this.#waiting.runOn(us));
+    if ((holdUs ?? Infinity) >= usualRunOn.us) await faults?.linger((us) => this.#waiting.runOn(us));
     const judge = () =>
       this.#judge(assertion, withinUs ?? Math.max(withinUsDefault, faults?.recoveryUs ?? 0), holdUs);
     await (faults?.held(judge) ?? judge());

@@ -90,10 +90,12 @@ export function failureError(
 }
 
 function defaultFaultAdvice({ usage, outcome: { faults } }: TestRun<unknown>): string[] {
-  const kind = (['kill', 'clock'] as const).find((each) => faults[each]);
-  return usage?.hasDefaultFaults && kind
-    ? [`if a machine need not survive that fault, pass { without: ['${kind}'] } to its sim.machines`]
-    : [];
+  const kind = (['disk', 'kill', 'clock'] as const).find((each) => faults[each]);
+  if (!usage?.hasDefaultFaults || kind === undefined) return [];
+  const advice = `if a machine need not survive that fault, pass { without: ['${kind}'] } to its sim.machines`;
+  if (kind === 'disk')
+    return [`what a failed sync has covered may be lost, so it must not be acknowledged; ${advice}`];
+  return [kind === 'clock' ? `${advice}, or bound all clocks, as in assumes: { maxSkew: '1s' }` : advice];
 }
 
 function longFaultAdvice({ neededFaultUs = 0 }: TestRun<unknown>): string[] {

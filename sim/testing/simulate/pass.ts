@@ -30,6 +30,7 @@ export function passText(
   const usages = runs.flatMap(({ usage }) => usage ?? []);
   const hasHit = (kind: FaultName) => runs.some((run) => run.faults[kind]);
   const whyNot = (kind: FaultName) => {
+    if (faults === undefined && kind === 'disk') return 'by default only syncs fail, and none has';
     if (!(faults ?? faultsDefault).includes(kind)) return 'not in faults';
     const isWaiting =
       faults === undefined && kind === 'kill' && !usages.some(({ usesStorage }) => usesStorage);

@@ -356,7 +356,7 @@ export class RunningBody {
     const wasDisturbed = faults !== undefined && faults.injected.length > 0;
     faults?.endAll();
     if (wasDisturbed && (await faults.held(() => wait(Math.max(withinUs, faults.recoveryUs))))) return;
-    const again = wasDisturbed ? ', and as long again without random faults' : '';
+    const again = wasDisturbed ? ', and at least as long again without random faults' : '';
     throw new Error(`timed out after ${formatDuration(withinUs)} waiting for ${what}${again}`);
   }
 }

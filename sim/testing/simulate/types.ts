@@ -136,7 +136,7 @@ export interface Sim {
   until(condition: () => boolean, options?: WaitOptions & { readonly what?: string }): Promise<void>;
   /**
    * Ends all faults, and repeats an assertion until it succeeds. The system then goes on for a while, and the assertion must succeed once
-   * more. No random fault hits meanwhile. Unless `holdFor` is given, some seeds first let their faults go on for a while.
+   * more. No random fault hits meanwhile. Unless `holdFor` is under a minute, some seeds first let their faults go on for a while.
    *
    * It has not succeeded if it throws, returns a falsy value, or leaves a call unawaited. Nor has it if it returns `undefined`, an empty
    * collection or a list with a gap, unless it has made an assertion or has no `return` with a value.

@@ -39,6 +39,8 @@ interface LongFault {
   readonly weight: number;
   draw(aim: {
     message: PeerMessage;
+    /** As it was drawn. `forUs` is shorter if the system assumes so. */
+    lengthUs: number;
     forUs: number;
     random: RandomStream;
     nemesis: Nemesis;
@@ -71,8 +73,8 @@ const longFaults: readonly LongFault[] = [
   {
     needs: [['clock', 'offset']],
     weight: 2,
-    draw: ({ message, forUs, random }) => [
-      { fault: build.clockJump(message.from, random.pick([forUs, -forUs])) },
+    draw: ({ message, lengthUs, random }) => [
+      { fault: build.clockJump(message.from, random.pick([lengthUs, -lengthUs])) },
     ],
   },
   {
@@ -137,12 +139,13 @@ export class LongFaultChooser implements FaultChooser {
     );
     if (allowed.length === 0) return [];
     this.#choices += 1;
-    const forUs = Math.min(this.#drawLengthUs(), nemesis.spec.outageUsMax ?? Infinity);
+    const lengthUs = this.#drawLengthUs();
+    const forUs = Math.min(lengthUs, nemesis.spec.outageUsMax ?? Infinity);
     const { draw } =
       this.#aim !== undefined && exchangeOf(message) === this.#aim.exchange
         ? allowed[this.#aim.place % allowed.length]!
         : random.pick(allowed);
-    return draw({ message, forUs, random, nemesis }).map((each) => ({ forUs, ...each }));
+    return draw({ message, lengthUs, forUs, random, nemesis }).map((each) => ({ forUs, ...each }));
   }
 
   #isDue(exchange: string | undefined): boolean {

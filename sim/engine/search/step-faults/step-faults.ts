@@ -11,7 +11,8 @@ import type { Machine } from '../../world/machines/machine.ts';
 import { Envelope } from '../../world/network/envelope.ts';
 import { MessageKind, type Packet } from '../../world/network/packet.ts';
 import type { FaultKind } from '../../world/spec.ts';
-import { after } from '../nemesis/script.ts';
+import { longFaultUsMin } from '../nemesis/lengths.ts';
+import { after, play, type Script, sleep } from '../nemesis/script.ts';
 import { type ComingEffect, type PeerMessage, watchSteps } from '../nemesis/steps.ts';
 import type { StepType } from '../nemesis/table.ts';
 import { type ChosenFault, type FaultChooser, StepFaultChooser, type TestStep } from './chooser.ts';
@@ -48,6 +49,8 @@ const pacesUs = [0, 0, 5_000, 50_000, 300_000];
 /** A seed with long faults always lingers for this long, and so must the run that measures its steps. */
 export const lingerUsMax = 1_500_000;
 const lingersUs = [0, 0, 300_000, lingerUsMax];
+/** A long fault ends after so many events. A paused machine handles all that it has missed at one instant, which must not look like a livelock. */
+const longFaultEventsMax = 20_000;
 const [inForceMax, faultsMax] = [3, 16];
 /** A partition drops a message when it arrives, so it must last for a few latencies, however fast the test is. */
 const partitionUsMin = 20_000;
@@ -82,9 +85,9 @@ export class StepFaults {
     this.#paceUs = plan?.paceUs ?? random.pick(pacesUs);
     this.#isLong = long !== undefined;
     const short = new StepFaultChooser({ ...run, nemesis }, random, kinds);
-    const own = world.choices.stream('long faults');
+    const forLong = world.choices.stream('long faults');
     this.#choosers =
-      long === undefined ? [short] : [new LongFaultChooser({ ...run, nemesis }, own, long), short];
+      long === undefined ? [short] : [new LongFaultChooser({ ...run, nemesis }, forLong, long), short];
     world.observers.hearsAllData = true;
     watchSteps(world, {
       sent: (message) => this.#sent(message),
@@ -219,12 +222,22 @@ export class StepFaults {
       const forUs = Math.min(planned.forUs, this.#nemesis.untilUs - world.nowUs);
       const options = { label: `${at} ${nth}`, forUs, damage: 'none' } as const;
       const started = this.#holds > 0 || forUs <= 0 ? undefined : this.#nemesis.inject(fault, options);
-      if (started !== undefined) this.injected.push({ planned, started, call: this.#calls });
+      if (started === undefined) return;
+      this.injected.push({ planned, started, call: this.#calls });
+      if (forUs > longFaultUsMin) play(world, this.#endIfCostly(started));
     };
     // A fault of the network must catch the message. Only a kill can come between two effects of one turn.
     const isAtOnce = ['packet', 'partition', 'disk'].includes(fault.kind) || type === 'operation';
     if (isAtOnce || (fault.kind === 'kill' && (type === 'write' || type === 'sending'))) inject();
     else after(world, planned.afterUs ?? 0, inject);
+  }
+
+  *#endIfCostly(started: StartedFault): Script {
+    const { world, faults } = this.#run;
+    const lastEvent = world.loop.event + longFaultEventsMax;
+    yield sleep(longFaultUsMin);
+    yield { until: () => started.endedUs !== undefined || world.loop.event > lastEvent };
+    faults.endNow(started);
   }
 }
 

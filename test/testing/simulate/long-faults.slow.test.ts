@@ -41,20 +41,23 @@ test('a stale write after a lease of 30 s is found, and the report names the bou
   await passes({}, leased(true));
 });
 
-test('faults reach the work that is only done while eventually waits', async () => {
-  const { message } = await failure({}, async (sim) => {
-    const [counter] = await sim.machines('counter', 1, () => ({
-      total: 0,
-      add() {
-        this.total += 1;
-      },
-    }));
-    const add = (): Promise<unknown> => counter.add().catch(add);
-    await sim.machines('app', 1, () => ({ timer: +setTimeout(add, 200) }));
-    await sim.eventually(() => expect(counter.total).toBe(1));
-  });
-  expect(message).toContain('expected 2 to be 1');
-});
+test.each([{}, { holdFor: '1m' }] as const)(
+  'faults reach the work that is only done while eventually waits, with %j',
+  async (options) => {
+    const { message } = await failure({}, async (sim) => {
+      const [counter] = await sim.machines('counter', 1, () => ({
+        total: 0,
+        add() {
+          this.total += 1;
+        },
+      }));
+      const add = (): Promise<unknown> => counter.add().catch(add);
+      await sim.machines('app', 1, () => ({ timer: +setTimeout(add, 200) }));
+      await sim.eventually(() => expect(counter.total).toBe(1), options);
+    });
+    expect(message).toContain('expected 2 to be 1');
+  },
+);
 
 test('eventually waits for a client that has backed off during a long fault', () =>
   passes({ faults: ['partition'], seeds: 60 }, async (sim) => {
@@ -63,4 +66,15 @@ test('eventually waits for a client that has backed off during a long fault', ()
       db.add('a').catch(() => sleep(pauseMs).then(() => add(3 * pauseMs)));
     await sim.machines('app', 1, () => ({ timer: +setTimeout(add, 10, 1000) }));
     await sim.eventually(() => db.size === 1);
+  }));
+
+test('a pause of a chatty system ends before its backlog looks like a livelock', () =>
+  passes({ faults: ['pause'], seeds: ['4', '8'] }, async (sim) => {
+    await sim.machines('n', 3, (m) => {
+      m.onMessage(() => {});
+      setInterval(() => m.peers.map((peer) => m.send(peer, { type: 'gossip' })), 5);
+      setInterval(() => {}, 3_600_000);
+      return {};
+    });
+    await sim.sleep('5s');
   }));
