@@ -19,7 +19,7 @@ export const linux = map({
 export const linuxPathOf = (name: LinuxChoice): string => `linux.${name}`;
 
 /** Whether some machine runs a program that sees an operating system. */
-export const runsPrograms = (machines: Machines): boolean =>
+const runsPrograms = (machines: Machines): boolean =>
   entriesOf(machines, 'program').length > 0 || protocolsOf(machines).some(isMaelstromNode);
 
 /** The choices that are up to the seed. */
