@@ -6,6 +6,7 @@ import { exitCodes } from '../../sim/cli/exit.ts';
 import { starterContracts } from '../../sim/init/protocol/contract-starter.ts';
 import { firstViolation } from '../first-violation.ts';
 import { isRelease } from '../release.ts';
+import { check } from '../results.ts';
 import { workplace } from './skerry.ts';
 
 /** Removes what the line "checked:" says in parentheses. */
@@ -55,9 +56,14 @@ describe.each(starterContracts)('the starter for %s', (contract) => {
     } = /To break it, replace `(.*)` with `(.*)`/.exec(source)!;
     const rest = source.slice(index + comment.length);
     write(`${name}.ts`, source.slice(0, index) + rest.replace(correct!, broken!));
-    expect((await firstViolation(join(folder, `${name}.yaml`), 60))?.check).toBe(
-      contractChecks[contract]![0],
-    );
+    // An earlier seed may only have a warning.
+    const { outcomes } = await check(join(folder, `${name}.yaml`), {
+      seeds: 60,
+      jobs: 0,
+      bail: true,
+      shrink: false,
+    });
+    expect(outcomes.at(-1)!.violations[0]?.check).toBe(contractChecks[contract]![0]);
   });
 });
 

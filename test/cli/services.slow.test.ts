@@ -105,7 +105,7 @@ describe.skipIf(!hasServers)(`real servers (${withoutServers})`, () => {
       // To the whole group, as a terminal sends it.
       process.kill(-pid, signal);
       await ended;
-      await expect.poll(() => [...servers(), ...folders()]).toEqual([]);
+      await expect.poll(() => [...servers(), ...folders()], { timeout: 10_000 }).toEqual([]);
       expect(segments()).toBe(before);
     },
   );

@@ -233,7 +233,7 @@ const subtleMethods = Object.getOwnPropertyNames(webcrypto.subtle.constructor.pr
 
 /** Node does not export the class of private keys. */
 const somePrivateKey = createPrivateKey({
-  key: Buffer.from('302e020100300506032b657004220420'.padEnd(96, '0'), 'hex'),
+  key: Buffer.from(`302e020100300506032b657004220420${'00'.repeat(32)}`, 'hex'),
   format: 'der',
   type: 'pkcs8',
 });

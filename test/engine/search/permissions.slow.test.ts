@@ -193,7 +193,7 @@ const loadWith = async (system: object, nemesis: object) =>
   (await loadInput({ ...system, nemesis, checks: [] } as ScenarioValue, {})).loaded;
 
 /** These act alike in every scenario, or inject nothing, so the law above covers them. */
-const unconditional = ['few', 'background', 'fault-free', 'timing', 'faultless'];
+const unconditional = ['few', 'background', 'fault-free', 'timing', 'faultless', 'calm'];
 
 test.each(strategies.filter(({ name }) => !unconditional.includes(name)))(
   'every fault of the strategy $name is permitted in a scenario to which it applies',

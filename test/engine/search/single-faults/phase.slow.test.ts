@@ -38,6 +38,7 @@ test('every fault of the table is tried, and the plan of each run repeats it', a
   // These need other systems, which `lives.slow.test.ts` has.
   elsewhere.push(
     'cancelled call',
+    'delayed connection',
     'removal',
     'removal for good, while cut off',
     'loss for good, after a catch-up from far behind',
