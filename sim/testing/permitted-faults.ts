@@ -5,6 +5,7 @@ import { withSettings } from '../engine/run/settings/chosen.ts';
 import { restartsAll } from '../engine/scenario/catalogue/stall.ts';
 import { clientIds, hostsOf } from '../engine/scenario/hosts.ts';
 import { hostsNamedBy } from '../engine/scenario/hosts-named.ts';
+import { holdsObjects } from '../engine/scenario/machines/objects.ts';
 import { formatDuration } from '../engine/scenario/notation/units.ts';
 import { isOpen } from '../engine/scenario/open.ts';
 import { crashingSeveral, includingClients, withSlowDisks } from '../engine/search/nemesis/settings.ts';
@@ -74,11 +75,17 @@ export function forbiddenIn(
 
 /** The permissions of a nemesis for the machines of a plan. Only a run could tell who leads or exposes a role, so any server may. */
 function permissionsOf(nemesis: NemesisSpec, plan: Scenario, system: Protocol): Permissions<FaultTarget> {
-  const serverMachines = hostsOf(system, plan).servers.map(({ id, role }) => ({
-    id,
-    roleName: Object.keys(system.roles).find((name) => system.roles[name] === role)!,
-  }));
-  const clientMachines = clientIds(plan.workload.clients).map((id) => ({ id, roleName: 'client' }));
+  const clients = clientIds(plan.workload.clients);
+  // The body of a test starts its machines, so only the faults tell their names.
+  const serverMachines = holdsObjects(plan.machines)
+    ? [...new Set(plan.faults.flatMap(({ fault }) => hostsNamedBy(fault))).difference(new Set(clients))].map(
+        (id) => ({ id, roleName: '' }),
+      )
+    : hostsOf(system, plan).servers.map(({ id, role }) => ({
+        id,
+        roleName: Object.keys(system.roles).find((name) => system.roles[name] === role)!,
+      }));
+  const clientMachines = clients.map((id) => ({ id, roleName: 'client' }));
   const all = [...serverMachines, ...clientMachines];
   const known = [...anyServer, 'one-client', ...Object.keys(system.roles)];
   const targets = nemesis.targets.map((each) =>
@@ -133,7 +140,7 @@ export function forbiddenInPlan(plan: Scenario, now: Scenario, system: Protocol)
   if (forbidden !== undefined) return forbidden;
 
   const random = faults.filter((line) => !isListed(line, now));
-  if (mostDown(random, servers) > (permissions?.downMax ?? Infinity))
+  if (servers.length > 0 && mostDown(random, servers) > (permissions?.downMax ?? Infinity))
     return 'needs more servers down at once than the test allows';
   const restart = restartsAll(now.readBack) ? now.readBack : permissions?.restartOfAll;
   const isMild = restart === 'restart' || restart === 'keep';
