@@ -47,7 +47,7 @@ describe.each([...folders])('%s', (page, folder) => {
         const { status, stdout, stderr } = run(
           line,
           folder,
-          isRelease ? {} : { SKERRY_SEEDS: line.includes('| grep') ? '10' : '3' },
+          isRelease ? {} : { SKERRY_SEEDS: line.includes('| grep') ? '40' : '3' },
         );
         return expect(status, stdout + stderr).toBe(shown);
       }
