@@ -10,7 +10,11 @@ import { holdsObjects } from '../../engine/scenario/machines/objects.ts';
 import { longFaultUsMin } from '../../engine/search/nemesis/lengths.ts';
 import { minimal } from '../../engine/search/shrink/minimal.ts';
 import { asShrunk } from '../../engine/search/shrink/shrunk.ts';
-import type { CalmSteps, LongAim } from '../../engine/search/step-faults/long-faults.ts';
+import {
+  type CalmSteps,
+  type LongAim,
+  LongFaultChooser,
+} from '../../engine/search/step-faults/long-faults.ts';
 import { lingerUsMax, StepFaults, type StepPlan } from '../../engine/search/step-faults/step-faults.ts';
 import { hasOnlyWarnings } from '../../engine/search/sweep.ts';
 import { testCheck } from '../../engine/verdict/results.ts';
@@ -133,7 +137,7 @@ export class BodySearch implements Search<StepPlan> {
   }
 
   /** @param parts is filled in when the run starts */
-  #driverFor({ drawn, plan }: TestCase<StepPlan>, parts: Parts, long: LongAim | undefined): Driver {
+  #driverFor({ drawn, plan }: TestCase<StepPlan>, parts: Parts, aim: LongAim | undefined): Driver {
     const { scenario, catalogue } = this.#loaded;
     const hasScenario = !holdsObjects(scenario.machines);
     const recording = scenario.checks.some(({ name }) => 'fits' in catalogue.checks.get(name)!)
@@ -142,8 +146,10 @@ export class BodySearch implements Search<StepPlan> {
     const start: Driver['start'] = (run) => {
       const clients = new Map<HostId, ClientHost>();
       const draws = new Draws(drawn);
+      const { nemesis } = run;
+      const long = nemesis && aim && new LongFaultChooser({ ...run, nemesis }, aim);
       const faults =
-        run.nemesis && new StepFaults(run, run.nemesis, { kinds: this.#kinds, isMidTurn: true, plan, long });
+        nemesis && new StepFaults(run, nemesis, { kinds: this.#kinds, isMidTurn: true, plan, long });
       Object.assign(parts, { draws, faults, body: undefined });
       const begin = (host: Host<never>) => {
         const body = new RunningBody(run, host, {

@@ -7,7 +7,7 @@ import type { Machine } from '../../world/machines/machine.ts';
 import type { Fault, FaultKind } from '../../world/spec.ts';
 import { watchTestLengths } from '../nemesis/lengths.ts';
 import type { NemesisRun } from '../nemesis/script.ts';
-import type { PeerMessage } from '../nemesis/steps.ts';
+import { isReply, type PeerMessage } from '../nemesis/steps.ts';
 import { type AimedFault, aimedFaultsFor, type StepType } from '../nemesis/table.ts';
 
 export interface TestStep {
@@ -17,6 +17,10 @@ export interface TestStep {
   /** Present if a message has been sent. */
   readonly message?: PeerMessage;
 }
+
+/** The *exchange* of a message is its kind, and the groups of its two machines. An answer has none. */
+export const exchangeOf = ({ from, to, packet }: PeerMessage): string | undefined =>
+  isReply(packet) ? undefined : `${from.group} ${packet.kind.name} ${to.group}`;
 
 export interface ChosenFault {
   readonly fault: Fault;

@@ -12,8 +12,8 @@ import { build } from '../nemesis/faults.ts';
 import { watchLongLengths } from '../nemesis/lengths.ts';
 import { drawFor } from '../nemesis/odds.ts';
 import type { NemesisRun } from '../nemesis/script.ts';
-import { isReply, type PeerMessage } from '../nemesis/steps.ts';
-import type { ChosenFault, FaultChooser, TestStep } from './chooser.ts';
+import type { PeerMessage } from '../nemesis/steps.ts';
+import { type ChosenFault, exchangeOf, type FaultChooser, type TestStep } from './chooser.ts';
 
 /** What a test does without faults. */
 export interface CalmSteps {
@@ -28,10 +28,6 @@ export interface LongAim extends CalmSteps {
   /** How many seeds with long faults come before it. */
   readonly turn: number;
 }
-
-/** The *exchange* of a message is its kind, and the groups of its two machines. An answer has none. */
-export const exchangeOf = ({ from, to, packet }: PeerMessage): string | undefined =>
-  isReply(packet) ? undefined : `${from.group} ${packet.kind.name} ${to.group}`;
 
 interface LongFault {
   /** The kinds of fault, each with its variant, that it consists of. */
@@ -115,7 +111,8 @@ export class LongFaultChooser implements FaultChooser {
   readonly #aim: { readonly exchange: string; readonly place: number; left: number } | undefined;
   #choices = 0;
 
-  constructor({ world, nemesis }: NemesisRun, random: RandomStream, { exchanges, lastUs, turn }: LongAim) {
+  constructor({ world, nemesis }: NemesisRun, { exchanges, lastUs, turn }: LongAim) {
+    const random = world.choices.stream('long faults');
     [this.#nemesis, this.#random, this.#knownExchanges] = [nemesis, random, new Set(exchanges.keys())];
     this.#odds = random.pick(newExchangeOdds);
     this.#drawLengthUs = watchLongLengths(world, lastUs, random);

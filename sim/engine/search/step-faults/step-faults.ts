@@ -15,8 +15,13 @@ import { longFaultUsMin } from '../nemesis/lengths.ts';
 import { after, play, type Script, sleep } from '../nemesis/script.ts';
 import { type ComingEffect, type PeerMessage, watchSteps } from '../nemesis/steps.ts';
 import type { StepType } from '../nemesis/table.ts';
-import { type ChosenFault, type FaultChooser, StepFaultChooser, type TestStep } from './chooser.ts';
-import { exchangeOf, type LongAim, LongFaultChooser } from './long-faults.ts';
+import {
+  type ChosenFault,
+  exchangeOf,
+  type FaultChooser,
+  StepFaultChooser,
+  type TestStep,
+} from './chooser.ts';
 
 export interface PlannedStepFault extends ChosenFault {
   /** Its step, as in `n1 sends vote to n2`. */
@@ -41,8 +46,8 @@ interface StepOptions {
   readonly isMidTurn: boolean;
   /** The faults to repeat. Without it, the seed chooses them. */
   readonly plan?: StepPlan | undefined;
-  /** Given if the seed is to choose long faults. */
-  readonly long?: LongAim | undefined;
+  /** Chooses the long faults, if the seed has any. */
+  readonly long?: FaultChooser | undefined;
 }
 
 const pacesUs = [0, 0, 5_000, 50_000, 300_000];
@@ -85,9 +90,7 @@ export class StepFaults {
     this.#paceUs = plan?.paceUs ?? random.pick(pacesUs);
     this.#isLong = long !== undefined;
     const short = new StepFaultChooser({ ...run, nemesis }, random, kinds);
-    const forLong = world.choices.stream('long faults');
-    this.#choosers =
-      long === undefined ? [short] : [new LongFaultChooser({ ...run, nemesis }, forLong, long), short];
+    this.#choosers = long === undefined ? [short] : [long, short];
     world.observers.hearsAllData = true;
     watchSteps(world, {
       sent: (message) => this.#sent(message),
