@@ -10,8 +10,8 @@ import { outcome } from '../engine/search/outcomes.ts';
 const held = { is: 'held', judged: 600, unit: 'operation' } as const;
 
 /** The lines for a sweep of Redlock with one run for each of these changes. */
-function linesOf(changes: Partial<Outcome>[], style = plainStyle): string[] {
-  const parsed = parseScenario('schema: 1\nname: lock\nprotocol: locks/redlock', {
+function linesOf(changes: Partial<Outcome>[], style = plainStyle, keys = ''): string[] {
+  const parsed = parseScenario(`schema: 1\nname: lock\nprotocol: locks/redlock\n${keys}`, {
     file: 'lock.yaml',
     catalogue,
   });
@@ -106,6 +106,11 @@ test.each([
   [['slow', 'io-error'], 'Tried disk faults.'],
 ] as const)('the mild disk faults are not passed off as all of them: %j', (faultVariants, text) => {
   expect(linesOf([{ faults: { disk: 2 }, faultVariants }])[1]).toContain(text);
+});
+
+test('a sweep with an empty list of checks says that it has checked nothing', () => {
+  expect(linesOf([{ checks: {} }], plainStyle, 'checks: []')[0]).toContain('Nothing was checked');
+  expect(linesOf([{}])[0]).not.toContain('Nothing was checked');
 });
 
 test('a narrow terminal breaks neither a word nor the figures', () => {
