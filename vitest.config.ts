@@ -2,6 +2,7 @@ import { availableParallelism } from 'node:os';
 import { defineConfig } from 'vitest/config';
 import { BaseSequencer, type TestSpecification } from 'vitest/node';
 import { plainExports } from './test/plain-exports.ts';
+import { shortLivedForks } from './test/short-lived-forks.ts';
 import { SkippedReporter } from './test/skipped-reporter.ts';
 import { slowestReporter } from './test/slowest-reporter.ts';
 import { v8Flags } from './test/v8-flags.ts';
@@ -38,7 +39,7 @@ const onRequest = [
  */
 const first = ['packages/routes', 'reports/docs', 'package', 'programs/go/', 'init/', 'cli/', 'zoo/'];
 /** Playwright enables async hooks for good, which slows down every later simulation in its process. */
-const last = ['sweep/pages/', 'cli/play', 'site'];
+const last = ['sweep/pages/', 'page/', 'cli/play', 'site'];
 
 class SlowestFirst extends BaseSequencer {
   override async sort(files: TestSpecification[]): Promise<TestSpecification[]> {
@@ -66,7 +67,7 @@ export default defineConfig({
     ],
     setupFiles: ['test/fixed-seed.ts', 'test/load-esbuild.ts', ...(isLong ? [] : ['test/one-processor.cjs'])],
     // Not threads: a simulation drains the microtask queue of a main thread, and replaces globals while it does.
-    pool: 'forks',
+    pool: shortLivedForks,
     execArgv: [...v8Flags],
     // Files share the modules of a process: no module keeps state, and loading them again takes a third of the time.
     isolate: false,
