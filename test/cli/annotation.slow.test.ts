@@ -1,8 +1,8 @@
 import { join } from 'node:path';
-import { expect, test } from 'vitest';
-import { readOnlyStore, scenario, workplace } from './skerry.ts';
+import { expect, onTestFinished, test, vi } from 'vitest';
+import { readOnlyStore, scenario, skerryIn, workplace } from './skerry.ts';
 
-const { folder, write, skerry, start } = workplace();
+const { folder, write, skerry } = workplace();
 
 test('GitHub annotations point to the code that threw or asserted, or to the scenario', {
   timeout: 60_000,
@@ -49,11 +49,12 @@ test.each(['GITHUB_WORKSPACE', '.git'])(
     write(`${repository}/apps/shop/lies.mjs`, readOnlyStore('7'));
     write(`${repository}/apps/shop/lies.yaml`, scenario('./lies.mjs', { workload }));
     write(`${repository}/apps/shop/throws.yaml`, scenario('../../packages/store/throws.mjs', { workload }));
-    const { out } = await start(
+    vi.stubEnv('GITHUB_WORKSPACE', join(folder, root === '.git' ? 'elsewhere' : repository));
+    onTestFinished(() => void vi.unstubAllEnvs());
+    const { out } = await skerryIn(
+      join(folder, repository, 'apps/shop'),
       'run . --seed 1 --jobs 1 --no-shrink --reporter github'.split(' '),
-      { GITHUB_WORKSPACE: join(folder, root === '.git' ? 'elsewhere' : repository) },
-      `${repository}/apps/shop`,
-    ).ended;
+    );
     expect(out.match(/(?<=^::error file=)[^,]+/gm)).toEqual([
       'apps/shop/lies.yaml',
       'packages/store/throws.mjs',

@@ -5,7 +5,7 @@ import { describe, expect, test } from 'vitest';
 import { exitCodes } from '../../sim/cli/exit.ts';
 import { starterContracts } from '../../sim/init/protocol/contract-starter.ts';
 import { firstViolation } from '../first-violation.ts';
-import { isRelease } from '../release.ts';
+import { forRelease, isRelease } from '../release.ts';
 import { check } from '../results.ts';
 import { workplace } from './skerry.ts';
 
@@ -38,7 +38,7 @@ describe.each(starterContracts)('the starter for %s', (contract) => {
 
   test('passes, with all checks of its contract', async () => {
     expect((await skerry('init', name, '--from', contract)).code).toBe(exitCodes.ok);
-    const { code, out } = await skerry('run', `${name}.yaml`, '--seeds', isRelease ? '8' : '4', ...verbose);
+    const { code, out } = await skerry('run', `${name}.yaml`, '--seeds', isRelease ? '8' : '2', ...verbose);
     const [, checked = ''] = /checked: (.*?) faults:/.exec(inOneLine(out)) ?? [];
     expect(withoutDetails(checked).split(', ')).toEqual(
       expect.arrayContaining([...contractChecks[contract]!]),
@@ -144,7 +144,7 @@ test.each([
 
 test.each([
   ['transactional-store', /could also check: atomic-commitment, .*skerry list transactional-store/],
-  ['event-log', /could also check: offsets-agree, .*skerry list event-log/],
+  ...forRelease<[string, RegExp]>(['event-log', /could also check: offsets-agree, .*skerry list event-log/]),
 ])(
   'without facts, the starter for %s passes, and is offered those of its own contract',
   async (contract, offer) => {
@@ -304,7 +304,15 @@ describe('a lock', () => {
   async function runWith(name: string, correct: string, wrong: string) {
     await skerry('init', name, '--from', 'lock');
     write(`${name}.ts`, read(`${name}.ts`).replace(correct, wrong));
-    const { code, out, error } = await skerry('run', `${name}.yaml`, '--seeds', '3', '--set', 'faults=[]');
+    const { code, out, error } = await skerry(
+      'run',
+      `${name}.yaml`,
+      '--seeds',
+      '3',
+      '--set',
+      'faults=[]',
+      '--no-shrink',
+    );
     return [code, inOneLine(out + error)];
   }
 

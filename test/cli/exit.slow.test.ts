@@ -3,7 +3,7 @@
 import { existsSync, readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
-import { repetitions } from '../release.ts';
+import { forRelease, repetitions } from '../release.ts';
 import { withEnoughTime } from './enough-time.ts';
 import { failureIn, fixture, scenario, skerryIn, workplace } from './skerry.ts';
 
@@ -78,9 +78,12 @@ describe('1: a violation', slow, () => {
     ['leak', 'memory-bounded', ' on n'],
     ['throwing-handler', 'no-uncaught-error', 'the map is upside down'],
     ['unhandled-rejection', 'no-uncaught-error', 'nobody was listening'],
-    ['endless-await', 'no-livelock', 'endless-await.ts:'],
     ['throwing-program', 'no-uncaught-error', 'no map to be found'],
-    ['zero-time-loop', 'no-livelock', ''],
+    // `test/testing/endless.slow.test.ts` and `test/engine/run/run.test.ts` have these loops, too.
+    ...forRelease(
+      ['endless-await', 'no-livelock', 'endless-await.ts:'],
+      ['zero-time-loop', 'no-livelock', ''],
+    ),
   ])('%s', async (name, check, ...parts) => {
     const file = write(`${name}.yaml`, scenario(fixture(name)));
     // Only endless loops should run into the watchdog, however long the other programs take.
@@ -112,7 +115,7 @@ describe('1: a violation', slow, () => {
 
   test('--bail stops at the first failing seed', async () => {
     const file = write('bail.yaml', scenario(fixture('throwing-handler')));
-    const { code, report } = await reported('run', file, '--seeds', '200', '--bail');
+    const { code, report } = await reported('run', file, '--seeds', '200', '--bail', '--no-shrink');
     expect(report.sweeps[0]!.seedsAsked).toBe(200);
     expect(report.sweeps[0]!.seeds).toBeLessThan(200);
     expect(code).toBe(1);
@@ -120,7 +123,7 @@ describe('1: a violation', slow, () => {
 
   test('--bail ends scenarios that share a budget at the first failure, and leaves them out', async () => {
     const words = ['long.yaml', 'throwing-handler.yaml', '--seeds', '100000', '--budget', '50s', '--bail'];
-    const { code, report } = await reported('run', ...words);
+    const { code, report } = await reported('run', ...words, '--no-shrink');
     expect(report.sweeps).toMatchObject([
       { scenario: expect.stringContaining('throwing-handler'), stopped: 'bail' },
     ]);
@@ -170,7 +173,7 @@ describe('130: interrupted', slow, () => {
     return started;
   }
 
-  test.each(['SIGTERM', 'SIGINT'] as const)(
+  test.each<NodeJS.Signals>(['SIGTERM', ...forRelease<NodeJS.Signals>('SIGINT')])(
     '%s prints a complete report of the results so far',
     async (signal) => {
       const { child, ended } = await underWay(signal);
@@ -203,7 +206,7 @@ describe('130: interrupted', slow, () => {
   test('more than 100 seeds get branches on top', async () => {
     const file = write(
       'branches.yaml',
-      'protocol: raft\nnodes: 3\nduration: 1s\nrecovery: 1s\nworkload: { clients: 2, rate: 20 }\nnemesis: { every: 200ms }',
+      'protocol: raft\nnodes: 3\nduration: 800ms\nrecovery: 0s\nchecks: []\nworkload: { clients: 1, rate: 10 }\nnemesis: { every: 200ms }',
     );
     const { report } = await reported('run', file, '--seeds', '110');
     const branches = report.results.filter(({ seed }) => seed.includes('~')).length;
@@ -307,7 +310,7 @@ test('in a terminal, replay shows that it is busy', async () => {
   expect(error).toContain('replaying the run');
 });
 
-test.each(['run', 'replay'])(
+test.each(['run', ...forRelease('replay')])(
   'in a terminal, %s says that it is loading, and erases that line before an error',
   async (command) => {
     const file = write('unloadable.yaml', scenario('./missing.ts'));

@@ -1,9 +1,9 @@
 /** Text from users and from the network never controls the terminal, whichever command prints it. */
-import { expect, test } from 'vitest';
+import { expect, onTestFinished, test, vi } from 'vitest';
 import { Cluster } from './cluster.ts';
 import { type Ended, fixture, scenario, workplace } from './skerry.ts';
 
-const place = workplace('built');
+const place = workplace();
 const attack = '\u001b]0;owned\u0007\u001b[31mRED\u009b31m\u202egnorw\n✓ FORGED\r✓ FORGED';
 
 place.write(
@@ -41,10 +41,21 @@ function expectHarmless({ out, error }: Ended): void {
   expect(plain.match(/^\W*✓ FORGED/gm)).toBeNull();
 }
 
-const colored = (...words: string[]): Promise<Ended> => place.start(words, { FORCE_COLOR: '1' }).ended;
+function colored(...words: string[]): Promise<Ended> {
+  vi.stubEnv('FORCE_COLOR', '1');
+  vi.stubEnv('NO_COLOR', undefined);
+  onTestFinished(() => void vi.unstubAllEnvs());
+  return place.skerry(...words);
+}
+
+test('a process prints nothing that bypasses its terminal', async () => {
+  const words = ['run', 'hostile.yaml', '--seed', '1', '--reporter', 'verbose', '--shrink-events', '100000'];
+  const ended = await place.start(words, { FORCE_COLOR: '1' }).ended;
+  expect(ended.code).toBeLessThan(64);
+  expectHarmless(ended);
+});
 
 test.each([
-  ['run', 'hostile.yaml', '--seed', '1', '--reporter', 'verbose', '--shrink-events', '100000'],
   ['replay', 'hostile.yaml', '--seed', '1', '--log', 'n1'],
   ['run', 'hostile.yaml', '--seed', '1', '--reporter', 'json', '--no-shrink'],
   ['replay', 'hostile.yaml', '--seed', '1', '--until', '1s'],

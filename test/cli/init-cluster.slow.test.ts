@@ -4,6 +4,7 @@ import { readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { parse, stringify } from 'yaml';
+import { isRelease } from '../release.ts';
 import { fencesOf } from '../reports/fences.ts';
 import { projectsIn, twoScripts } from './cluster-projects.ts';
 import { workplace } from './skerry.ts';
@@ -425,17 +426,19 @@ test('the search ends for busy nodes that never serve, and shows what each has p
   expect(read()).toMatch(/may have written nothing.*\n.*PUT \/note/);
 });
 
-test('the search ends in a flood of messages, during which hardly any virtual time passes', async () => {
-  const { skerry } = project('flooded', {
-    'package.json': twoScripts,
-    'README.md': '# Raft',
-    'server.js': `import { createSocket } from 'node:dgram';
+// The tests before and after this one have busy nodes and a flood, too.
+if (isRelease)
+  test('the search ends in a flood of messages, during which hardly any virtual time passes', async () => {
+    const { skerry } = project('flooded', {
+      'package.json': twoScripts,
+      'README.md': '# Raft',
+      'server.js': `import { createSocket } from 'node:dgram';
       const [socket, port] = [createSocket('udp4'), Number(process.argv[2])];
       const send = () => socket.send('again', 8003 - port, port === 4001 ? 'b' : 'a');
       socket.on('message', () => [send(), send()]).bind(port, () => setTimeout(send, 500));`,
+    });
+    expect((await skerry('init')).out).toContain('so busy');
   });
-  expect((await skerry('init')).out).toContain('so busy');
-});
 
 test('the trial of a scenario ends if its clients flood the nodes', async () => {
   const { skerry } = project('flooding', {
@@ -479,12 +482,12 @@ test('a commit is asked for its type, and a client that is still blank follows a
   write('skerry.yaml', read().replace('type: transfer', 'type: txn'));
   await skerry('init');
   expect(parse(read()).workload.isolation).toBe('read-committed');
-  write('skerry.yaml', read().replace('type: txn', 'type: book').replace(', isolation: read-committed', ''));
+  expect(read('skerry.client.mjs')).not.toContain('function transfer');
+  const edited = `// Mine\n${read('skerry.client.mjs')}`;
+  write('skerry.client.mjs', edited);
+  write('skerry.yaml', read().replace('type: txn', 'type: kv').replace(', isolation: read-committed', ''));
   await skerry('init');
-  write('skerry.client.mjs', `// Mine\n${read('skerry.client.mjs')}`);
-  write('skerry.yaml', read().replace('type: book', 'type: kv'));
-  await skerry('init');
-  expect(read('skerry.client.mjs')).toMatch(/Mine.*function book/s);
+  expect(read('skerry.client.mjs')).toBe(edited);
 });
 
 test("a file of the project that has the name of a client's runtime is left alone", async () => {

@@ -4,7 +4,7 @@ import { SourceMap } from 'node:module';
 import { join } from 'node:path';
 import { describe, expect, onTestFinished, test } from 'vitest';
 import { DebuggerClient } from './debugger-client.ts';
-import { readOnlyStore, scenario, workplace } from './skerry.ts';
+import { readOnlyStore, scenario, skerryIn, workplace } from './skerry.ts';
 
 const { folder, write, start, skerry } = workplace('built');
 
@@ -93,7 +93,7 @@ describe('replay with a debugger', { timeout: 120_000, retry: 1 }, () => {
     write('wrong.mjs', readOnlyStore('7'));
     const workload = '{ type: kv, clients: 2, rate: 20, keys: 1, puts: 0, cas: 0, deletes: 0 }';
     write('wrong.yaml', scenario('./wrong.mjs', { nodes: '1', workload }));
-    const { out } = await skerry('replay', 'wrong.yaml', '--seed', '1');
+    const { out } = await skerryIn(folder, ['replay', 'wrong.yaml', '--seed', '1']);
     const [, time] = /^ +(\d\.\d{3}s) /m.exec(out)!;
     const { client, ended } = await debugged('wrong.yaml', '--pause-at', time!);
     await client.nextPause('Runtime.runIfWaitingForDebugger');

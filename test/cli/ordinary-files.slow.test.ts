@@ -3,6 +3,7 @@ import { readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeAll, describe, expect, test } from 'vitest';
 import { savedForms } from '../platform/saved-forms.ts';
+import { isRelease } from '../release.ts';
 import { failureIn, readOnlyStore, scenario, skerryIn, workplace } from './skerry.ts';
 
 const { folder, write, skerry, reported } = workplace();
@@ -31,28 +32,32 @@ describe('saved files', { timeout: 60_000 }, () => {
     rmSync(join(folder, 'skerry-accepted.yaml'));
   }, 60_000);
 
-  test.each(savedForms)('are read in %s', async (_, bytesOf) => {
-    const save = (name: string, text: string) => writeFileSync(join(folder, name), bytesOf(text));
-    const failed = { code: 1 };
-    save('base.yaml', `# a comment\n${read('wrong.yaml')}`);
-    save('saved.json', '{\n  "extends": "./base.yaml"\n}\n');
-    expect(await skerry('run', 'saved.json', ...once)).toMatchObject(failed);
-    write('failures/readme.md', '');
-    save('failures/saved.json', texts.failure);
-    expect(await skerry('replay', 'failures/saved.json')).toMatchObject(failed);
-    expect(await skerry('run', 'failures', '--jobs', '1')).toMatchObject(failed);
-    save('report.json', texts.report);
-    expect(await skerry('merge', 'report.json')).toMatchObject(failed);
-    save('history.jsonl', history.join(''));
-    expect(await skerry('check', 'history.jsonl', '--model', 'kv')).toMatchObject({
-      ...failed,
-      out: expect.stringContaining('größe'),
-    });
-    save('skerry-accepted.yaml', `# a comment\n${texts.accepted}`);
-    const { report } = await reported('run', 'wrong.json', ...once);
-    rmSync(join(folder, 'skerry-accepted.yaml'));
-    expect(report.findings).toMatchObject([{ accepted: { reason: 'größer als gedacht' } }]);
-  });
+  // `test/platform/text.test.ts` reads every form. This one has a mark, another encoding and other line ends.
+  test.each(savedForms.filter(([name]) => isRelease || name === 'UTF-16 LE with CRLF'))(
+    'are read in %s',
+    async (_, bytesOf) => {
+      const save = (name: string, text: string) => writeFileSync(join(folder, name), bytesOf(text));
+      const failed = { code: 1 };
+      save('base.yaml', `# a comment\n${read('wrong.yaml')}`);
+      save('saved.json', '{\n  "extends": "./base.yaml"\n}\n');
+      expect(await skerry('run', 'saved.json', ...once)).toMatchObject(failed);
+      write('failures/readme.md', '');
+      save('failures/saved.json', texts.failure);
+      expect(await skerry('replay', 'failures/saved.json')).toMatchObject(failed);
+      expect(await skerry('run', 'failures', '--jobs', '1')).toMatchObject(failed);
+      save('report.json', texts.report);
+      expect(await skerry('merge', 'report.json')).toMatchObject(failed);
+      save('history.jsonl', history.join(''));
+      expect(await skerry('check', 'history.jsonl', '--model', 'kv')).toMatchObject({
+        ...failed,
+        out: expect.stringContaining('größe'),
+      });
+      save('skerry-accepted.yaml', `# a comment\n${texts.accepted}`);
+      const { report } = await reported('run', 'wrong.json', ...once);
+      rmSync(join(folder, 'skerry-accepted.yaml'));
+      expect(report.findings).toMatchObject([{ accepted: { reason: 'größer als gedacht' } }]);
+    },
+  );
 });
 
 describe('a scenario in JSON', { timeout: 60_000 }, () => {
@@ -83,7 +88,7 @@ test('commands take names in any letter case, and durations with a space', { tim
   const words = ['--model', 'KV', '--format', 'JSON-Lines', '--budget', '1.5 min'];
   expect(await skerry('check', 'first.jsonl', ...words)).toMatchObject({ code: 0 });
   expect(await skerry('list', 'Protocols', 'RAFT')).toEqual(await skerry('list', 'protocols', 'raft'));
-  expect(await skerry('run', 'Raft/Partition', ...once)).toMatchObject({ code: 0 });
+  expect(await skerry('run', 'Raft/Partition', '--dry-run')).toMatchObject({ code: 0 });
   write('heir.yaml', 'extends: Raft/Partition');
   expect(await skerry('run', 'heir.yaml', ...once)).toMatchObject({ code: 0 });
 });

@@ -3,6 +3,7 @@ import { execFileSync, spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
 import {
   chmodSync,
+  existsSync,
   mkdirSync,
   mkdtempSync,
   readdirSync,
@@ -17,6 +18,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, expect, onTestFinished, test } from 'vitest';
 import { hasServers, withoutServers } from '../programs/databases/servers.ts';
+import { forRelease, isRelease } from '../release.ts';
 import { main } from './skerry.ts';
 
 const scenario = `schema: 1
@@ -30,6 +32,14 @@ recovery: 1s
 
 const isRoot = process.getuid?.() === 0;
 
+/** The folders of the packages that a user would install. The tools for development are many times as large. */
+function dependencies(): string[] {
+  const { packages } = JSON.parse(readFileSync('package-lock.json', 'utf8'));
+  return Object.keys(packages).filter(
+    (path) => path.lastIndexOf('node_modules/') === 0 && !packages[path].dev && existsSync(path),
+  );
+}
+
 /** Node and skerry, or copies of them in a folder if an account cannot reach them, as in the home of root. */
 function programFor(account: object, folder: string): string[] {
   const program = [process.execPath, main];
@@ -39,7 +49,8 @@ function programFor(account: object, folder: string): string[] {
   const copy = join(folder, 'installed');
   mkdirSync(copy);
   if (!node) execFileSync('cp', [process.execPath, join(copy, 'node')]);
-  if (!skerry) execFileSync('cp', ['-R', 'dist', 'sim', 'node_modules', 'package.json', copy]);
+  if (!skerry)
+    execFileSync('cp', ['-R', '--parents', 'dist', 'sim', 'package.json', ...dependencies(), copy]);
   execFileSync('chmod', ['-R', 'a+rX', copy]);
   return [node || join(copy, 'node'), skerry || join(copy, 'dist/skerry.js')];
 }
@@ -95,7 +106,8 @@ function processesIn(folder: string): string[] {
 const segments = () => readFileSync('/proc/sysvipc/shm', 'utf8');
 
 describe.skipIf(!hasServers)(`real servers (${withoutServers})`, () => {
-  test.for(['SIGINT', 'SIGKILL'] as const)(
+  // A killed program cannot clean up, which makes that the harder case.
+  test.for(['SIGKILL', ...forRelease('SIGINT')])(
     'leave no process, file or shared memory after %s',
     async (signal) => {
       const { start, servers, folders } = project();
@@ -130,7 +142,7 @@ describe.skipIf(!hasServers)(`real servers (${withoutServers})`, () => {
     const account = isRoot ? { uid: idOf('-u'), gid: idOf('-g') } : {};
     const program = programFor(account, folder);
     expect(
-      await start(2, { HOME: '/dev/null', XDG_CACHE_HOME: '' }, { account, program }).ended,
+      await start(isRelease ? 2 : 1, { HOME: '/dev/null', XDG_CACHE_HOME: '' }, { account, program }).ended,
     ).toMatchObject({
       status: 0,
     });

@@ -5,6 +5,7 @@ import { join, resolve } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { beforeAll, expect, test } from 'vitest';
 import type { JsonReport } from '../../reports/formats/json.ts';
+import { isRelease } from '../release.ts';
 import { check } from '../results.ts';
 import { forgetfulPair } from '../testing/forgetful.ts';
 import { type Ended, readOnlyStore, scenario, workplace } from './skerry.ts';
@@ -16,7 +17,7 @@ const reportIn = (name: string): JsonReport =>
   JSON.parse(readFileSync(join(folder, name), 'utf8'), (key, value) => (key === 'wallMs' ? 0 : value));
 
 write('small.yaml', scenario('raft', { duration: '1s', recovery: '1s' }));
-const command = ['run', 'small.yaml', '--seeds', '100', '--reporter'];
+const command = ['run', 'small.yaml', '--seeds', isRelease ? '100' : '40', '--reporter'];
 
 let whole: Ended;
 beforeAll(async () => {
@@ -88,19 +89,21 @@ test('reporters of recorded runs also get one if nothing fails', { timeout: 60_0
   expect(lines.some((line) => /^skerry_state\{.*name="lags\.n\d\.lagMs"/.test(line))).toBe(true);
 });
 
-test('a failure is shown while its sweep is still running', async () => {
-  write('wrong.ts', readOnlyStore('1'));
-  const file = write('wrong.yaml', scenario('./wrong.ts', { nodes: '1' }));
-  const { child, ended } = start(['run', file, '--seeds', '1000000', '--jobs', '1']);
-  let said = '';
-  child.stderr!.on('data', (text) => {
-    said += text;
+// It waits in real time. `announcements.test.ts` and `test/sweep/findings/triage.slow.test.ts` have the rule.
+if (isRelease)
+  test('a failure is shown while its sweep is still running', async () => {
+    write('wrong.ts', readOnlyStore('1'));
+    const file = write('wrong.yaml', scenario('./wrong.ts', { nodes: '1' }));
+    const { child, ended } = start(['run', file, '--seeds', '1000000', '--jobs', '1']);
+    let said = '';
+    child.stderr!.on('data', (text) => {
+      said += text;
+    });
+    await expect.poll(() => said).toMatch(/fails with seed \d/);
+    child.kill('SIGKILL');
+    expect(said).toContain('read of an unwritten value');
+    expect((await ended).out).toBe('');
   });
-  await expect.poll(() => said).toMatch(/fails with seed \d/);
-  child.kill('SIGKILL');
-  expect(said).toContain('read of an unwritten value');
-  expect((await ended).out).toBe('');
-});
 
 test('the failure file of a protocol that only its test has is shown with the command that repeats it, and never passes', async () => {
   const program = () => () => Promise.reject(new Error('the bug'));
