@@ -27,14 +27,15 @@ const kafka = '-w kafka --concurrency 2n --time-limit 1 --rate 1000';
 const txn = '-w txn-rw-register --concurrency 2n --availability total';
 const busy = '--time-limit 2 --rate 300';
 
+// `test/programs/process/maelstrom-workloads.test.ts` runs every workload, and `test/check` has the mistakes that each check finds.
 test.each([
   ['1', 'echo', '-w echo --node-count 1 --time-limit 10', 'echoed'],
-  [
+  ...forRelease([
     '2',
     'ids',
     `-w unique-ids --time-limit 2 --rate 1000 --node-count 3 --availability total ${partition}`,
     'unique-ids',
-  ],
+  ]),
   ...forRelease([
     '3a',
     'keeps messages',
@@ -53,21 +54,26 @@ test.each([
     `-w broadcast --node-count 5 --time-limit 10 --rate 10 ${partition}`,
     'elements-kept',
   ],
-  ['4', 'counter', `-w g-counter --node-count 3 --rate 100 --time-limit 2 ${partition}`, 'counters-agree'],
+  ...forRelease([
+    '4',
+    'counter',
+    `-w g-counter --node-count 3 --rate 100 --time-limit 2 ${partition}`,
+    'counters-agree',
+  ]),
   ...forRelease(['5a', 'own log', `${kafka} --node-count 1`, 'events-delivered']),
-  ['5b and 5c', 'shared log', `${kafka} --node-count 2`, 'event-log'],
-  [
+  ...forRelease(['5b and 5c', 'shared log', `${kafka} --node-count 2`, 'event-log']),
+  ...forRelease([
     '6a',
     'registers',
     `${txn} ${busy} --node-count 1 --consistency-models read-uncommitted`,
     'transactions-isolated',
-  ],
-  [
+  ]),
+  ...forRelease([
     '6b',
     'available registers',
     `${txn} --node-count 2 --consistency-models read-uncommitted --time-limit 10 --rate 20 ${partition}`,
     'available',
-  ],
+  ]),
   [
     '6c',
     'committed registers',

@@ -3,6 +3,7 @@ import { execFileSync } from 'node:child_process';
 import { mkdirSync, readFileSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeAll, expect, test } from 'vitest';
+import { isRelease } from '../release.ts';
 import { fencesOf, writeFences } from '../reports/fences.ts';
 import { failureIn, main, oneProcessor, readOnlyStore, scenario, workplace } from './skerry.ts';
 
@@ -67,19 +68,21 @@ test('keep shrinks a failure, and reports take it and its test for one finding',
   expect(merged).toMatchObject({ code: 1, report: { groups: report.groups } });
 });
 
-test('the recipe for git bisect finds the commit, and skips those that cannot run', slow, () => {
-  const guide = readFileSync(new URL('../../docs/guides/replaying.md', import.meta.url), 'utf8');
-  const fences = fencesOf(guide.slice(guide.indexOf('## Find the commit')));
-  writeFences(fences, folder);
-  write(kept, `${readFileSync(join(folder, kept), 'utf8')}expect: failed\n`);
-  mkdirSync(join(folder, 'node_modules/.bin'), { recursive: true });
-  symlinkSync(main, join(folder, 'node_modules/.bin/skerry'));
-  const commands = fences[1]!.body
-    .replaceAll('regressions/', 'scenarios/regressions/')
-    .replace('lost-write', 'invented');
-  const env = { ...process.env, NODE_OPTIONS: `--require ${JSON.stringify(oneProcessor)}` };
-  const out = execFileSync('sh', ['-ec', `exec 2>&1\n${commands}`], { cwd: folder, encoding: 'utf8', env });
-  expect(out).toContain('nothing was run');
-  expect(out).toMatch(new RegExp(`${culprit} is the first '?bad'? commit`));
-  expect(git('log', '-1', '--format=%s')).toBe('praise it');
-});
+// It starts the program for each commit. `exit.slow.test.ts` has the exit codes on which the recipe rests.
+if (isRelease)
+  test('the recipe for git bisect finds the commit, and skips those that cannot run', slow, () => {
+    const guide = readFileSync(new URL('../../docs/guides/replaying.md', import.meta.url), 'utf8');
+    const fences = fencesOf(guide.slice(guide.indexOf('## Find the commit')));
+    writeFences(fences, folder);
+    write(kept, `${readFileSync(join(folder, kept), 'utf8')}expect: failed\n`);
+    mkdirSync(join(folder, 'node_modules/.bin'), { recursive: true });
+    symlinkSync(main, join(folder, 'node_modules/.bin/skerry'));
+    const commands = fences[1]!.body
+      .replaceAll('regressions/', 'scenarios/regressions/')
+      .replace('lost-write', 'invented');
+    const env = { ...process.env, NODE_OPTIONS: `--require ${JSON.stringify(oneProcessor)}` };
+    const out = execFileSync('sh', ['-ec', `exec 2>&1\n${commands}`], { cwd: folder, encoding: 'utf8', env });
+    expect(out).toContain('nothing was run');
+    expect(out).toMatch(new RegExp(`${culprit} is the first '?bad'? commit`));
+    expect(git('log', '-1', '--format=%s')).toBe('praise it');
+  });

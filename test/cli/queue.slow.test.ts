@@ -12,7 +12,7 @@ import { QueueRunner } from '../../sim/sweep/runner/queue/sender.ts';
 import { workForQueue } from '../../sim/sweep/runner/queue/worker.ts';
 import { WorkerPool } from '../../sim/sweep/runner/worker-pool.ts';
 import { loadScenario } from '../load.ts';
-import { isRelease } from '../release.ts';
+import { forRelease, isRelease } from '../release.ts';
 import { hasRedis, port, startRedis, timelessReport, url } from './queue.ts';
 import { readOnlyStore, scenario, workplace } from './skerry.ts';
 
@@ -151,15 +151,17 @@ describe.skipIf(!hasRedis)('a queue (skipped without redis-server)', { timeout: 
       expect(await sweep(fail)).toEqual({ end: 'no more threads', failures: [1, 2, 3], results: [] });
     });
 
-    test('ends the sweep even if no answer can be stored', async () => {
-      vi.spyOn(Queue.prototype, 'add').mockRejectedValue(new Error('too large'));
-      expect(await sweep(() => {})).toMatchObject({
-        end: expect.stringMatching(/failed 3 times: too large/),
-        failures: [1, 2, 3],
+    // The next test has the same error, from the command line.
+    if (isRelease)
+      test('ends the sweep even if no answer can be stored', async () => {
+        vi.spyOn(Queue.prototype, 'add').mockRejectedValue(new Error('too large'));
+        expect(await sweep(() => {})).toMatchObject({
+          end: expect.stringMatching(/failed 3 times: too large/),
+          failures: [1, 2, 3],
+        });
       });
-    });
 
-    test.each([['first.yaml'], ['first.yaml', 'second.yaml']])(
+    test.each([['first.yaml', 'second.yaml'], ...forRelease(['first.yaml'])])(
       'is explained by the command, case %#',
       async (...files) => {
         for (const file of files) write(file, scenario('raft', { duration: '100ms', recovery: '1s' }));

@@ -2,6 +2,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
+import { forRelease } from '../release.ts';
 import { failureIn, readOnlyStore, scenario, workplace } from './skerry.ts';
 
 const { folder, write, skerry, reported } = workplace();
@@ -95,7 +96,7 @@ describe('after a change to a store whose failure has been saved', { timeout: 12
     expect([code, out]).toEqual([2, expect.stringMatching(/^\?.*cannot tell/s)]);
   });
 
-  test.each([[[]], [['--no-shrink']]])(
+  test.each<[string[]]>([[[]], ...forRelease<[string[]]>([['--no-shrink']])])(
     'an earlier failure hides it, and gets its own file (%j)',
     async (options) => {
       const file = await saved();

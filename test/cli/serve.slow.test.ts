@@ -9,6 +9,7 @@ import { text } from 'node:stream/consumers';
 import { fileURLToPath } from 'node:url';
 import { afterEach, describe, expect, test } from 'vitest';
 import { freePorts } from '../contract/node.ts';
+import { forRelease } from '../release.ts';
 import { Cluster } from './cluster.ts';
 import { withEnoughTime } from './enough-time.ts';
 import { fixture, main, trace, workplace } from './skerry.ts';
@@ -33,17 +34,20 @@ const open = () =>
   );
 
 describe('a signal to stop', slow, () => {
-  test.each(['SIGTERM', 'SIGINT'] as const)('%s runs the stop tasks and exits with 0', async (signal) => {
-    const cluster = await diary('w1');
-    const { code, out, error } = await cluster.kill('w1', signal);
-    for (const part of ['w1', cluster.addresses.w1!, 'diary', 'data/w1']) expect(out).toContain(part);
-    expect(error.trim().split('\n')).toEqual([
-      expect.stringMatching(/^[\d:.]{12} w1 {2}the diary is open life \d, delay 10, copies 3, /),
-      expect.stringMatching(/^[\d:.]{12} w1 {2}the diary is closed$/),
-      expect.stringMatching(/^[\d:.]{12} w1 {2}/),
-    ]);
-    expect(code).toBe(0);
-  });
+  test.each(['SIGTERM', ...forRelease<'SIGINT'>('SIGINT')] as const)(
+    '%s runs the stop tasks and exits with 0',
+    async (signal) => {
+      const cluster = await diary('w1');
+      const { code, out, error } = await cluster.kill('w1', signal);
+      for (const part of ['w1', cluster.addresses.w1!, 'diary', 'data/w1']) expect(out).toContain(part);
+      expect(error.trim().split('\n')).toEqual([
+        expect.stringMatching(/^[\d:.]{12} w1 {2}the diary is open life \d, delay 10, copies 3, /),
+        expect.stringMatching(/^[\d:.]{12} w1 {2}the diary is closed$/),
+        expect.stringMatching(/^[\d:.]{12} w1 {2}/),
+      ]);
+      expect(code).toBe(0);
+    },
+  );
 
   test('the second signal ends it immediately', async () => {
     const cluster = await diary('w1', '--set', 'delay=1h');

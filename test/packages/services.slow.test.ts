@@ -40,12 +40,14 @@ describe.skipIf(!hasPackages || !hasServers)(
       expect(await fingerprintsWith(2)).toEqual(first);
     });
 
-    test('fail as their scenario expects', async () => {
-      expect(await check(file('unlocked.yaml'), { jobs: 0, twice: false })).toMatchObject({
-        ok: true,
-        verdict: 'failed',
+    // The next test finds the same failure.
+    if (isRelease)
+      test('fail as their scenario expects', async () => {
+        expect(await check(file('unlocked.yaml'), { jobs: 0, twice: false })).toMatchObject({
+          ok: true,
+          verdict: 'failed',
+        });
       });
-    });
 
     test('have counterexamples with statements, their results and their lines', async () => {
       const { failure } = await check(file('unlocked.yaml'), {

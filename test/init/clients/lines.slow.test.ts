@@ -8,6 +8,7 @@ import type { ClientProgram } from '../../../sim/init/clients/client-program.ts'
 import type { ClientType } from '../../../sim/init/cluster/scenario-text.ts';
 import { workplace } from '../../cli/skerry.ts';
 import { goRun } from '../../programs/go/installed.ts';
+import { forRelease } from '../../release.ts';
 import { blankClient, canRun, edited, filledIn, isLong, owners } from './filled.ts';
 
 const linesOf = ({ stdout }: ChildProcessWithoutNullStreams) =>
@@ -68,7 +69,8 @@ const ready = (calls: readonly string[], constants = {}) => ({
 
 const { go, python, asyncio, rust, tokio, java, cpp } = owners;
 
-for (const owner of [go, python, asyncio, rust, tokio, java, cpp])
+// tokio takes long to build. The other tests have a client in Rust, and an asynchronous one.
+for (const owner of [go, python, asyncio, rust, ...forRelease(tokio), java, cpp])
   describe.skipIf(!canRun(owner))(`${owner.name} (needs ${owner.tool}, and Linux on x86-64)`, () => {
     const { folder, write } = workplace();
     async function start(type: ClientType, fill = (blank: ClientProgram) => filledIn(owner, blank)) {

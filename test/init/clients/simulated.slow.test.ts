@@ -47,7 +47,9 @@ for (const owner of [
 
     // The tests over pipes cover the other workloads of the languages that use lines.
     const types: ClientType[] =
-      isLong || owner === owners.javascript ? ['kv', 'mutex', 'transfer', 'txn', 'book'] : ['kv'];
+      isLong || owner === owners.javascript
+        ? ['kv', 'mutex', 'txn', ...forRelease<ClientType>('transfer', 'book')]
+        : ['kv'];
     test.each(types)('%s passes once it is filled in', async (type) => {
       const { code, text } = await simulate(owner, type, (blank) => filledIn(owner, blank));
       expect(code, text).toBe(exitCodes.ok);

@@ -135,10 +135,8 @@ describe.skipIf(browserPath === undefined)(
   () => {
     const { save, open } = pages();
 
-    // `cluster.slow.test.ts` and `test/cli/play-live.slow.test.ts` pause machines, cut links and delay messages, too.
-    const chosen = Object.entries(recipes).filter(
-      ([words]) => isRelease || /^(raft|transactions)/.test(words),
-    );
+    // `cluster.slow.test.ts` and `test/cli/play-live.slow.test.ts` pause machines, cut links, delay messages and split a vote, too.
+    const chosen = Object.entries(recipes).filter(([words]) => isRelease || words.startsWith('transactions'));
 
     test.each(chosen)('a lecturer shows the classic failure of %s', async (words, perform) => {
       expect(guide).toContain(`| \`${words}\` |`);

@@ -6,6 +6,7 @@ import { afterAll, describe, expect, test } from 'vitest';
 import { type LoadedLesson, loadLesson } from '../../../sim/sweep/pages/lessons/lesson-file.ts';
 import { rehearse } from '../../../sim/sweep/pages/lessons/rehearsal.ts';
 import { recorded, root } from '../../determinism/runs.ts';
+import { forRelease } from '../../release.ts';
 
 const folder = `${root}scenarios/lessons`;
 const names = readdirSync(folder).filter((name) => name.endsWith('.md'));
@@ -18,7 +19,7 @@ const withSeed = ({ lesson, scenarios }: LoadedLesson, seed: string): LoadedLess
 test.each(names)('%s shows its subject and can be solved, whatever the seed', async (name) => {
   const loaded = await loadLesson(`${folder}/${name}`);
   // A thousand machines take seconds.
-  const seeds = name.includes('gossip') ? ['1'] : ['1', '2', '3'];
+  const seeds = name.includes('gossip') ? ['1'] : ['1', ...forRelease('2', '3')];
   for (const seed of seeds) {
     expect({ seed, mistakes: await rehearse(withSeed(loaded, seed), recorded) }).toEqual({
       seed,

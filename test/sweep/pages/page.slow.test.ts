@@ -27,6 +27,7 @@ import { bundleSimulator, pageText } from '../../../sim/sweep/pages/page-simulat
 import { fixture, scenario as scenarioText } from '../../cli/skerry.ts';
 import { loadedNamed } from '../../determinism/runs.ts';
 import { loadScenario } from '../../load.ts';
+import { forRelease } from '../../release.ts';
 import { failingRun } from '../../zoo/pins.ts';
 import { accessibilityProblems, browserPath, fingerprintOn, pages, playgroundText } from './browser.ts';
 
@@ -258,7 +259,8 @@ describe.skipIf(browserPath === undefined)('in a browser (skipped without Chromi
 
   test.each([
     [1280, false],
-    [390, true],
+    // `cluster.slow.test.ts` checks a narrow, dark page, too.
+    ...forRelease<[number, boolean]>([390, true]),
   ])('no view has accessibility problems (%i pixels wide, dark: %s)', async (width, isDark) => {
     for (const view of views) {
       const { page } = await open(address, { at: `1/${view}`, width, isDark, isStill: true });
