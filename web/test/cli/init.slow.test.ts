@@ -7,6 +7,7 @@ import { parse } from 'yaml';
 import { skerryIn, workplace } from '../../../test/cli/skerry.ts';
 import { hasPackages, inPackages } from '../../../test/packages/installed.ts';
 import { hasServers } from '../../../test/programs/databases/servers.ts';
+import { isRelease } from '../../../test/release.ts';
 
 const { folder, write, start } = workplace('built');
 const slow = { timeout: 240_000 };
@@ -132,17 +133,19 @@ describe('skerry init', slow, () => {
     expect(code).toBe(2);
   });
 
-  test.skipIf(!hasServers)('gives up on a migration with an endless loop', async () => {
-    const { skerry } = project('endless-migration', {
-      'package.json': '{ "scripts": { "start": "node main.js", "migrate": "node migrate.js" } }',
-      'compose.yaml': 'services: { db: { image: postgres } }',
-      'main.js': '',
-      'migrate.js': endless,
+  // A migration is watched like the program of the previous test.
+  if (isRelease)
+    test.skipIf(!hasServers)('gives up on a migration with an endless loop', async () => {
+      const { skerry } = project('endless-migration', {
+        'package.json': '{ "scripts": { "start": "node main.js", "migrate": "node migrate.js" } }',
+        'compose.yaml': 'services: { db: { image: postgres } }',
+        'main.js': '',
+        'migrate.js': endless,
+      });
+      expect((await skerry('init')).error).toMatch(
+        /"init" has failed: it is stuck in an infinite loop \(at migrate.js:\d/,
+      );
     });
-    expect((await skerry('init')).error).toMatch(
-      /"init" has failed: it is stuck in an infinite loop \(at migrate.js:\d/,
-    );
-  });
 
   test("names the variable with an unknown host first, and leaves the owner's machines alone", async () => {
     const text = `schema: 1\nname: mine\nextends: ./skerry.learnt.yaml\nmachines: { api: { run: ./main.js, env: { STORE: 'postgres:5432' } } }\n`;
@@ -214,6 +217,8 @@ describe('skerry init', slow, () => {
         database: 'shop',
         init: ['./tables'],
       });
+      // `web/test/init/engines.slow.test.ts` finds a race after init, too.
+      if (!isRelease) return;
       const { code, out, error } = await skerry('run', '--bail', '--no-shrink', '--jobs', '1');
       expect(out, error).toContain('Race condition');
       expect(code).toBe(1);

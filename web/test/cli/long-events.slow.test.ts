@@ -2,6 +2,7 @@
 import { isBuiltin } from 'node:module';
 import { expect, test } from 'vitest';
 import { workplace } from '../../../test/cli/skerry.ts';
+import { isRelease } from '../../../test/release.ts';
 
 const { write, reported, skerry } = workplace();
 
@@ -46,7 +47,8 @@ test('so has one that only computes', () => expectLimit('for (let sum = 0; ; ) s
 test('one that keeps reading the same file is stuck', () =>
   expectEndlessLoop("fs.writeFileSync('/tmp/lock', 'held'); while (fs.readFileSync('/tmp/lock', 'utf8'));"));
 
-if (isBuiltin('node:sqlite')) {
+// Statements are told apart as the reads of files are.
+if (isRelease && isBuiltin('node:sqlite')) {
   const prepare = "const echo = new (require('node:sqlite').DatabaseSync)(':memory:').prepare('select ?');";
   test('a request that keeps sending other statements has reached a limit', () =>
     expectLimit(`${prepare} for (let row = 0; ; row += 1) echo.get(row);`));

@@ -80,13 +80,14 @@ describe.each(readdirSync('web/examples').filter((name) => existsSync(`web/examp
     if (!isFollowed(name)) return;
 
     test.runIf(hasPackages && hasServers)(
-      `fails, and passes with its fix (${withoutPackages}; ${withoutServers})`,
+      `fails${isRelease ? ', and passes with its fix' : ''} (${withoutPackages}; ${withoutServers})`,
       { timeout: 900_000 },
       () => {
         const copy = installedCopy(name);
         // Below the root of a repository, git would silently skip a patch that has a "diff --git" header.
         expect(run('git init', folder).status).toBe(0);
-        for (const command of commands) {
+        // A search that passes takes longest. `races.slow.test.ts` shows that a row lock fixes a lost update.
+        for (const command of isRelease ? commands : commands.slice(0, commands.indexOf(searches[0]!) + 1)) {
           const { status, stdout, stderr } = run(
             isRelease || !searches.includes(command) ? command.line : `${command.line} --seeds 1 --no-shrink`,
             copy,

@@ -40,8 +40,10 @@ const api = { API: '1' };
 /** The environment of each machine. The polls of an idle worker take most of the time of a sweep. */
 const layouts = {
   'has a machine of its own': { api, worker: { WORKER: '1', POLL_MS: '1000' } },
-  ...(isRelease && { 'reads before it writes': { api, worker: { WORKER: 'looks first' } } }),
-  "is in the API's process": { api: { ...api, WORKER: '1' } },
+  ...(isRelease && {
+    'reads before it writes': { api, worker: { WORKER: 'looks first' } },
+    "is in the API's process": { api: { ...api, WORKER: '1' } },
+  }),
 };
 
 function sweepWith(layout: object, { isLocked }: { isLocked: boolean }) {

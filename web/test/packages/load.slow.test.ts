@@ -6,6 +6,7 @@ import type { ScenarioValue } from '../../../sim/main.ts';
 import { loadInput } from '../../../test/load.ts';
 import { hasPackages, withoutPackages } from '../../../test/packages/installed.ts';
 import { hasServers, withoutServers } from '../../../test/programs/databases/servers.ts';
+import { forRelease, isRelease } from '../../../test/release.ts';
 import { burst, copiesOf, endlessRefusal, heldAfter, runOrSweep, sweepOf } from '../races/experiments.ts';
 import { wording } from '../wording.ts';
 import { quotes } from './patterns-page.ts';
@@ -19,7 +20,16 @@ const startUp = {
   ],
   probes: ['api1', 'api2'].flatMap((replica) => copiesOf('request', 1, { replica }, replica)),
 };
-const sections = [
+
+interface Section {
+  readonly section: string;
+  readonly request: string;
+  readonly pattern: string;
+  readonly experiment: object;
+  readonly count?: number;
+}
+
+const sections: Section[] = [
   {
     section: 'pool deadlock',
     request: 'POST /notes',
@@ -32,19 +42,22 @@ const sections = [
     pattern: 'check-then-act',
     experiment: burst('request', 2, 99),
   },
-  {
-    section: 'endless refusal',
-    request: 'POST /exports',
-    pattern: 'endless refusal',
-    experiment: endlessRefusal('request', 20),
-  },
-  {
-    section: 'start-up race',
-    request: 'POST /exports',
-    pattern: 'start-up race',
-    experiment: startUp,
-    count: 2,
-  },
+  // `web/test/http/load.slow.test.ts` has these patterns, too.
+  ...forRelease<Section>(
+    {
+      section: 'endless refusal',
+      request: 'POST /exports',
+      pattern: 'endless refusal',
+      experiment: endlessRefusal('request', 20),
+    },
+    {
+      section: 'start-up race',
+      request: 'POST /exports',
+      pattern: 'start-up race',
+      experiment: startUp,
+      count: 2,
+    },
+  ),
 ];
 
 function scenarioOf(api: object, requests: object) {
@@ -94,7 +107,7 @@ describe.runIf(hasPackages && hasServers)(`load (${withoutPackages}; ${withoutSe
       scenarioOf({ run: inWebPackages('load/pools.js'), args }, { note: 'POST /notes' }),
     );
 
-  test.each(Object.entries({ pg: 14, sequelize: 5, knex: 10, postgres: 10 }))(
+  test.each(Object.entries({ pg: 14, knex: 10, ...(isRelease && { sequelize: 5, postgres: 10 }) }))(
     'the pool of %s deadlocks with its %i connections, at the line that waits',
     async (library, size) => {
       const { text } = await burstAt(library);

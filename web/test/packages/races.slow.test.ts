@@ -29,7 +29,7 @@ const patterns = [...new Set(cases.map(({ pattern }) => pattern))];
 const sourceOf = (module: string) =>
   readFileSync(inWebPackages(`races/${module}.js`), 'utf8').replace(/^export /gm, '');
 /** `test/packages/clients.slow.test.ts` and `tasks.slow.test.ts` run the statements of further libraries. */
-const libraries = ['pg', 'typeorm', ...forRelease('prisma', 'drizzle', 'sequelize', 'knex')];
+const libraries = ['pg', ...forRelease('typeorm', 'prisma', 'drizzle', 'sequelize', 'knex')];
 /** A section only quotes the report of its first case. */
 const isQuoted = (race: RaceCase) => race === cases.find(({ pattern }) => pattern === race.pattern);
 
@@ -120,10 +120,12 @@ describe.runIf(hasPackages && hasServers)(`races (${withoutPackages}; ${withoutS
     },
   );
 
-  test('the changes that only look like fixes still do damage', async () => {
-    const races = databaseCases.filter(({ name }) => sourceOf('pg/tempting').includes(`function ${name}(`));
-    await expectDamage('pg/tempting', races);
-  });
+  // The last three tests have such changes, too.
+  if (isRelease)
+    test('the changes that only look like fixes still do damage', async () => {
+      const races = databaseCases.filter(({ name }) => sourceOf('pg/tempting').includes(`function ${name}(`));
+      await expectDamage('pg/tempting', races);
+    });
 
   test.for(libraries)(
     'with %s, the bugs do damage and the fixes pass',

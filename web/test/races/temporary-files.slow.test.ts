@@ -26,11 +26,14 @@ describe('a temporary file', () => {
     ['the next request overwrites it', {}],
     ...forRelease(['it is in a folder, and the next request overwrites it', { FOLDER: 'data' }]),
     ...forRelease(['each request chooses a new name', { UNIQUE: '1', FLAG: 'wx' }]),
-    ['the next request copies another file over it', { COPY: 'COPYFILE_FICLONE' }],
+    ...forRelease(['the next request copies another file over it', { COPY: 'COPYFILE_FICLONE' }]),
     ...forRelease(['the next request removes it first', { USE: 'remove', FLAG: 'wx' }]),
     ['the next request removes it if it exists', { USE: 'check', FLAG: 'wx' }],
     ['a request reads back what it has written itself', { USE: 'verify' }],
-    ['a request lists the folder above its own', { USE: 'list', SUBFOLDER: 'drafts', FOLDER: 'data' }],
+    ...forRelease([
+      'a request lists the folder above its own',
+      { USE: 'list', SUBFOLDER: 'drafts', FOLDER: 'data' },
+    ]),
     ['a request lists its folder, but skips it', { USE: 'filter', UNIQUE: '1', FOLDER: 'data' }],
   ])('is only a warning if %s', async (_, env) => {
     const { findings } = await sweepWith('temporary-file', env);
@@ -39,12 +42,12 @@ describe('a temporary file', () => {
 
   test.each([
     ['the next request appends to it', { FLAG: 'a' }],
-    ['the next request writes into it without emptying it', { FLAG: 'O_CREAT' }],
+    ...forRelease(['the next request writes into it without emptying it', { FLAG: 'O_CREAT' }]),
     ['the next request needs it to be missing', { FLAG: 'wx', FOLDER: 'data' }],
-    ['the next request copies to its name if that is free', { COPY: 'COPYFILE_EXCL' }],
+    ...forRelease(['the next request copies to its name if that is free', { COPY: 'COPYFILE_EXCL' }]),
     ['a request shows its contents', { USE: 'read' }],
     ['the service shows what it found at its start', { USE: 'start' }],
-    ['the service shows what a timer has found', { USE: 'poll' }],
+    ...forRelease(['the service shows what a timer has found', { USE: 'poll' }]),
     ['a request shows the names in its folder', { USE: 'list', UNIQUE: '1', FOLDER: 'data' }],
   ])('is a failure if %s', async (_, env) => {
     expect((await sweepWith('temporary-file', env)).verdict).toBe('failed');

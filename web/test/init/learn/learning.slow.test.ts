@@ -268,8 +268,8 @@ workload: { requests: { post-likes: null } }
     expect(workload.requests['post-invitation-accept'].headers.cookie).toBe('connect.sid={guest_cookie}');
   });
 
-  // `test/packages/routes.slow.test.ts` finds its endpoints, and the next test signs in with another library.
-  if (isRelease)
+  // `test/packages/routes.slow.test.ts` finds the endpoints of these two, and the test of Passport signs in with another library.
+  if (isRelease) {
     test('signs in with better-auth', async () => {
       const { out, error, workload } = await service(
         'better-auth',
@@ -287,10 +287,10 @@ workload: { requests: { post-likes: null } }
       expect(workload.requests).toHaveProperty('post-notes');
     });
 
-  test('signs in with the credentials of Auth.js', async () => {
-    const { out, error, workload } = await service(
-      'auth-js',
-      `import { Auth } from '@auth/core';
+    test('signs in with the credentials of Auth.js', async () => {
+      const { out, error, workload } = await service(
+        'auth-js',
+        `import { Auth } from '@auth/core';
       import Credentials from '@auth/core/providers/credentials';
       const users = new Map();
       const authorize = ({ email, password }) => users.has(email) && users.get(email) === password ? { email } : null;
@@ -302,10 +302,11 @@ workload: { requests: { post-likes: null } }
       });
       app.post('/register', express.json(), ({ body }, res) => res.sendStatus(body.email && body.password && users.set(body.email, body.password) ? 201 : 400));
       app.post('/notes', async ({ headers }, res) => res.sendStatus(await (await ask('/auth/session', { headers })).json() ? 201 : 401));`,
-    ).init();
-    expect(out, error).toContain('POST /register, then POST /auth/callback/credentials');
-    expect(workload.requests).toHaveProperty('post-notes');
-  });
+      ).init();
+      expect(out, error).toContain('POST /register, then POST /auth/callback/credentials');
+      expect(workload.requests).toHaveProperty('post-notes');
+    });
+  }
 
   test('passes ids through GraphQL and tRPC', async () => {
     const { out, error } = await service(
@@ -453,10 +454,12 @@ workload: { requests: { post-likes: null } }
     },
   );
 
-  test.skipIf(!hasServers)('sets a role for a user whose session is in a cookie', async () => {
-    const { out, error, workload } = await service(
-      'cookie-roles',
-      `import pg from 'pg';
+  // The previous test sets a role, too, and the one with invitations has a second user with a cookie.
+  if (isRelease)
+    test.skipIf(!hasServers)('sets a role for a user whose session is in a cookie', async () => {
+      const { out, error, workload } = await service(
+        'cookie-roles',
+        `import pg from 'pg';
       import session from 'express-session';
       const db = new pg.Pool({ connectionString: process.env.DATABASE_URL });
       const row = async (sql, ...values) => (await db.query(sql, values)).rows[0];
@@ -470,13 +473,13 @@ workload: { requests: { post-likes: null } }
       app.get('/me', ({ session }, res) => res.json(session.user));
       for (const [path, role] of [['/deliveries', 'clerk'], ['/audits', 'admin']])
         app.post(path, async ({ session }, res) => session.user.role === role ? res.json(await row('insert into delivery values (1) returning *')) : res.sendStatus(403));`,
-      { 'schema.sql': rolesSchema },
-    ).init();
-    expect(workload.requests, out + error).toMatchObject({
-      'post-deliveries': { headers: { cookie: 'connect.sid={clerk_cookie}' } },
-      'post-audits': { headers: { cookie: 'connect.sid={admin_cookie}' } },
+        { 'schema.sql': rolesSchema },
+      ).init();
+      expect(workload.requests, out + error).toMatchObject({
+        'post-deliveries': { headers: { cookie: 'connect.sid={clerk_cookie}' } },
+        'post-audits': { headers: { cookie: 'connect.sid={admin_cookie}' } },
+      });
     });
-  });
 });
 
 test('a password from .env is not used, even if the service prints it', () => {
