@@ -17,7 +17,8 @@ async function findingOf(workload: object, env: object, count = 1): Promise<stri
     regression: 'progress',
     seeds: [1],
   };
-  const { outcomes } = await check(scenario as ScenarioValue, { jobs: 0, twice: false, shrink: false });
+  const options = { seed: '1', jobs: 0, twice: false, shrink: false };
+  const { outcomes } = await check(scenario as ScenarioValue, options);
   return outcomes[0]!.violations[0]?.message ?? outcomes[0]!.verdict;
 }
 

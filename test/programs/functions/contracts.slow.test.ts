@@ -2,11 +2,13 @@
 import { fileURLToPath } from 'node:url';
 import { expect, test } from 'vitest';
 import type { ScenarioValue } from '../../../sim/main.ts';
+import { onceUnlessRelease } from '../../release.ts';
 import { check } from '../../results.ts';
 
 const fixture = (name: string) => fileURLToPath(new URL(`fixtures/${name}.js`, import.meta.url));
+const options = { seed: '1', shrink: false, ...onceUnlessRelease };
 const sweep = (machine: object, workload: object) =>
-  check({ faults: [], machines: { n: machine }, workload } as ScenarioValue, { seed: '1', shrink: false });
+  check({ faults: [], machines: { n: machine }, workload } as ScenarioValue, options);
 const families = (type: string, BUG = 'none') =>
   sweep({ run: fixture('families'), env: { BUG } }, { type, clients: 2, rate: 5 });
 
@@ -49,7 +51,7 @@ test('the exports of a client may be spread over programs that start at differen
   const workload = { type: 'transfer', clients: 2, rate: 5, reads: 50 };
   // The teller refuses every transfer.
   const scenario = { faults: [], machines, workload, checks: ['promises-kept'], atLeast: { operations: 0 } };
-  const { outcomes } = await check(scenario as ScenarioValue, { seed: '1', shrink: false });
+  const { outcomes } = await check(scenario as ScenarioValue, options);
   expect(outcomes[0]!.violations).toEqual([]);
   expect(outcomes[0]!.operations.ok).toBeGreaterThan(0);
 });
@@ -73,7 +75,7 @@ const requests = { requests: { pay: 'POST http://n/pay' } };
 
 test('facts are checked although no file that is known before the run reports them', async () => {
   const scenario = { faults: [], machines: { n: hidden }, workload: requests } as ScenarioValue;
-  const { outcomes, checks } = await check(scenario, { seed: '1', shrink: false });
+  const { outcomes, checks } = await check(scenario, options);
   expect(outcomes[0]!.violations[0]?.check).toBe('atomic-commitment');
   expect(checks).toHaveProperty('atomic-commitment');
   expect(checks).not.toHaveProperty('fencing');
@@ -81,6 +83,6 @@ test('facts are checked although no file that is known before the run reports th
 
 test('a scenario that lists its checks gets no others', async () => {
   const scenario = { faults: [], machines: { n: hidden }, workload: requests, checks: ['progress'] };
-  const { outcomes } = await check(scenario as ScenarioValue, { seed: '1', shrink: false });
+  const { outcomes } = await check(scenario as ScenarioValue, options);
   expect(outcomes[0]!.verdict).toBe('passed');
 });

@@ -3,6 +3,7 @@ import { describe, expect, test } from 'vitest';
 import { logContract, report } from '../../../protocols/contracts/index.ts';
 import { Refused } from '../../../protocols/host.ts';
 import type { Sim } from '../../../sim/testing/simulate/types.ts';
+import { isRelease } from '../../release.ts';
 import { calm, failure, Lab, passes } from './lab.ts';
 
 const few = { seeds: 20 };
@@ -44,17 +45,15 @@ const agency = (isFaulty: boolean) => (sim: Sim) =>
     };
   });
 
-test.each([
-  ['cache', {}, caches],
-  ['book', { faults: ['kill'] }, agency],
-] as const)('%s', async (workload, options, body) => {
-  await passes({ workload, ...options, ...few }, body(false));
-  expect((await failure({ workload, ...options }, body(true))).message).toMatch(/seed \S+ failed/);
+test('cache', async () => {
+  await passes({ workload: 'cache', seeds: isRelease ? 20 : 8 }, caches(false));
+  expect((await failure({ workload: 'cache' }, caches(true))).message).toMatch(/seed \S+ failed/);
 });
 
-test('a failure that needs a fault is shrunk, and saved with that fault', async () => {
-  const lab = new Lab();
-  await lab.failure({ workload: 'book', faults: ['kill'] }, agency(true));
+test('book, whose failure needs a fault, is shrunk, and is saved with that fault', async () => {
+  const [lab, options] = [new Lab(), { workload: 'book', faults: ['kill'] } as const];
+  await passes({ ...options, ...few }, agency(false));
+  expect((await lab.failure(options, agency(true))).message).toMatch(/seed \S+ failed/);
   const [{ plan }] = lab.saved as [(typeof lab.saved)[number]];
   expect(plan.faults).toMatchObject([{ fault: { kind: 'kill', targets: ['agency1'] } }]);
   expect(plan.workload.script.length).toBeLessThanOrEqual(2);
