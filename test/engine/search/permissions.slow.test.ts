@@ -1,7 +1,7 @@
 /** Whatever the strategy, the nemesis does only what the scenario allows. */
 import { fileURLToPath } from 'node:url';
 import * as fc from 'fast-check';
-import { expect, test } from 'vitest';
+import { expect, onTestFinished, test, vi } from 'vitest';
 import type { Outcome } from '../../../sim/engine/index.ts';
 import { isFinalFault } from '../../../sim/engine/run/phases/final-faults.ts';
 import { alternativesOf } from '../../../sim/engine/search/strategies/fault-free.ts';
@@ -12,8 +12,9 @@ import type { Fault, NemesisKind, NemesisSpec, Storage, Targets } from '../../..
 import type { ScenarioValue } from '../../../sim/main.ts';
 import { runGuarded } from '../../../sim/sandbox/harness/guarded.ts';
 import { loadInput } from '../../load.ts';
-import { repetitions } from '../../release.ts';
+import { isRelease, repetitions } from '../../release.ts';
 import { runOf, type Setup } from '../run/fixture.ts';
+import { onlyFaults } from './single-faults/phase.ts';
 
 const servers = ['n1', 'n2', 'n3'];
 const clients = ['c1', 'c2'];
@@ -152,7 +153,7 @@ test.each(strategies.map(({ name }) => name))('every fault of the strategy %s is
       expect({ wrong, violations: outcome.violations }).toEqual({ wrong: [], violations: [] });
       if (nemesis.down === 'minority') expect(mostDown(outcome)).toBeLessThanOrEqual(1);
     }),
-    { numRuns: name === 'fault-free' ? 3 : repetitions(60) },
+    { numRuns: name === 'fault-free' ? 3 : isRelease ? 60 : 6 },
   ),
 );
 
@@ -192,6 +193,9 @@ const writtenNemeses = fc.record(
 const loadWith = async (system: object, nemesis: object) =>
   (await loadInput({ ...system, nemesis, checks: [] } as ScenarioValue, {})).loaded;
 
+/** These systems have to be measured again for each nemesis, which takes seconds. */
+const runsOfSystems = isRelease ? 10 : 1;
+
 /** These act alike in every scenario, or inject nothing, so the law above covers them. */
 const unconditional = ['few', 'background', 'fault-free', 'timing', 'faultless', 'calm'];
 
@@ -218,14 +222,16 @@ test.each(strategies.filter(({ name }) => !unconditional.includes(name)))(
         );
         expect(wrong).toEqual([]);
       }),
-      { numRuns: repetitions(strategy.name in systems ? 10 : 15) },
+      { numRuns: strategy.name in systems ? runsOfSystems : repetitions(15) },
     ),
 );
 
 test('the phase of single faults cuts single links only if the nemesis has bridges', async () => {
+  onlyFaults('isolation', 'cut link');
+  onTestFinished(() => void vi.restoreAllMocks());
   const cutsWith = async (...variants: string[]) => {
     const { scenario, catalogue } = await loadWith(programs, { faults: [{ kind: 'partition', variants }] });
-    const { record } = await runGuarded(scenario, '2+single-faults', catalogue, { record: 'full' });
+    const { record } = await runGuarded(scenario, '1+single-faults', catalogue, { record: 'full' });
     return new Set(record!.faults.flatMap(({ fault }) => variantsOf(fault)));
   };
   expect(await cutsWith('halves')).toEqual(new Set(['halves']));

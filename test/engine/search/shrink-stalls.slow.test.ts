@@ -44,7 +44,12 @@ test.each<Stall>([
     'kv',
     1,
   ]),
-  ['a participant in doubt asks nobody', twoPhaseCommitWith({ whomToAsk: () => [] }), 'transfer', 2],
+  ...forRelease<Stall>([
+    'a participant in doubt asks nobody',
+    twoPhaseCommitWith({ whomToAsk: () => [] }),
+    'transfer',
+    2,
+  ]),
   [
     'a lock can be neither released nor expire',
     singleServerLockWith({ mayRelease: () => false, now: () => 0 }),

@@ -194,17 +194,18 @@ describe('branches', () => {
     },
   );
 
-  test('find figure 8 of the Raft paper with the default effort, whatever the number of workers', async () => {
-    const figure8 = await loaded(`${deep}/figure-8.yaml`);
-    const search = async (jobs: number) => {
-      const seeds = seedsBetween(1, 20, figure8.scenario);
-      return (await sweep(figure8, { seeds, effort: effortDefault, branches: true, bail: true, jobs }))
-        .outcomes;
-    };
-    const alone = await search(1);
-    expect(alone.at(-1)!.violations[0]?.check).toBe('leader-completeness');
-    expect(alone.some(({ seed }) => isBranch(seed))).toBe(true);
-    // `sweep-workers.slow.test.ts` compares the branches of a smaller sweep.
-    if (isRelease) expect((await search(2)).map(({ seed }) => seed)).toEqual(alone.map(({ seed }) => seed));
-  }, 300_000);
+  // `branches.test.ts` tests how branches are chosen, and `sweep-workers.slow.test.ts` runs those of a smaller sweep.
+  if (isRelease)
+    test('find figure 8 of the Raft paper with the default effort, whatever the number of workers', async () => {
+      const figure8 = await loaded(`${deep}/figure-8.yaml`);
+      const search = async (jobs: number) => {
+        const seeds = seedsBetween(1, 20, figure8.scenario);
+        return (await sweep(figure8, { seeds, effort: effortDefault, branches: true, bail: true, jobs }))
+          .outcomes;
+      };
+      const alone = await search(1);
+      expect(alone.at(-1)!.violations[0]?.check).toBe('leader-completeness');
+      expect(alone.some(({ seed }) => isBranch(seed))).toBe(true);
+      expect((await search(2)).map(({ seed }) => seed)).toEqual(alone.map(({ seed }) => seed));
+    }, 300_000);
 });

@@ -17,6 +17,7 @@ import { withModule } from '../../../../sim/engine/scenario/catalogue/catalogue.
 import { seedsBetween } from '../../../../sim/engine/search/seeds.ts';
 import { makePump } from '../../../../sim/sandbox/guards/pump.ts';
 import { Profiles } from '../../../profiles.ts';
+import { isRelease } from '../../../release.ts';
 
 type Value = string | number | null;
 type Wire = { ask(request: { key: string; value?: Value }): Value };
@@ -249,7 +250,12 @@ test('temporary settings have their defaults again in the recovery phase', async
 });
 
 test('the script of a run has the same history, whatever its seed has drawn', async () => {
-  const { scenario, catalogue, pump, outcomes } = await runsOf('checks: [progress]', {}, 36, 'full');
+  const { scenario, catalogue, pump, outcomes } = await runsOf(
+    'checks: [progress]',
+    {},
+    isRelease ? 36 : 12,
+    'full',
+  );
   const answers = ({ record }: Outcome) =>
     record!.history.map(({ client, f, type, output, returnUs }) =>
       [client, f, type, output, returnUs].join(),

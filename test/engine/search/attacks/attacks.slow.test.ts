@@ -12,7 +12,7 @@ import type { ScenarioValue } from '../../../../sim/main.ts';
 import { runGuarded } from '../../../../sim/sandbox/harness/guarded.ts';
 import { loadInput } from '../../../load.ts';
 import { Profiles } from '../../../profiles.ts';
-import { isRelease } from '../../../release.ts';
+import { forRelease, isRelease } from '../../../release.ts';
 import { check } from '../../../results.ts';
 
 const fixture = (name: string) => fileURLToPath(new URL(`fixtures/${name}.js`, import.meta.url));
@@ -272,7 +272,7 @@ describe('attacks', () => {
   });
 
   test.each([
-    { faults: ['partition'] },
+    ...forRelease({ faults: ['partition'] }),
     { faults: ['partition'], targets: ['leader'] },
     { faults: [{ kind: 'partition', variants: ['halves'] }] },
   ])('find the stale read of a deposed leader with nothing but %j', async (nemesis) => {
@@ -313,7 +313,7 @@ describe('attacks', () => {
 
   test.each([
     ['none', undefined],
-    ['exits', 'no-uncaught-error'],
+    ...forRelease(['exits', 'no-uncaught-error']),
     ['late-fill', 'bounded-staleness'],
   ])('on a cache with the bug %s violate %s', async (bug, check) => {
     const { run } = await cache(bug);

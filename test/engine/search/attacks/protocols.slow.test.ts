@@ -23,24 +23,25 @@ async function load(name: string, ...set: string[]) {
   };
 }
 
-test.each([
-  ['viewstamped', 'elected'],
-  ['chain', 'elected'],
-  ['abd', 'none'],
-])('the study of %s finds the leader %s, and the default seeds attack it', async (name, leader) => {
-  const { scenario, run } = await load(name);
-  expect((await run('1')).study).toMatchObject({ leader });
-  expect(seedsBetween(1, 20, scenario).join()).toContain('attacks');
-});
+test.each([['viewstamped', 'elected'], ...forRelease(['chain', 'elected']), ['abd', 'none']])(
+  'the study of %s finds the leader %s, and the default seeds attack it',
+  async (name, leader) => {
+    const { scenario, run } = await load(name);
+    expect((await run('1')).study).toMatchObject({ leader });
+    expect(seedsBetween(1, 20, scenario).join()).toContain('attacks');
+  },
+);
 
 test.each([
   ['abd', 'ack-before-sync', 2],
   ...forRelease(['abd', 'tag-reused', 1]),
   ['lease', 'wall-clock', 3],
-  ...forRelease(['queue', 'joins-behind', 16]),
-  ['queue', 'resumes-old-epoch', 2],
-  ['viewstamped', 'checkpoint-without-clients', 1],
-  ...forRelease(['viewstamped', 'late-start-view', 2]),
+  ...forRelease(
+    ['queue', 'joins-behind', 16],
+    ['queue', 'resumes-old-epoch', 2],
+    ['viewstamped', 'checkpoint-without-clients', 1],
+    ['viewstamped', 'late-start-view', 2],
+  ),
 ])(
   'attacks on %s find %s, a plan repeats that, and the correct version passes',
   async (name, bug, likely) => {

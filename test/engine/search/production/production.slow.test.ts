@@ -23,7 +23,7 @@ import { drawVariedSettings } from '../../../../sim/engine/run/settings/varied.t
 import { checkTotalsOf } from '../../../../sim/engine/search/check-totals.ts';
 import { listStrategies } from '../../../../sim/engine/search/seeds.ts';
 import { drawnBy, profileWith } from '../../../profiles.ts';
-import { repetitions } from '../../../release.ts';
+import { isRelease, repetitions } from '../../../release.ts';
 import * as own from './protocols.ts';
 import { parsed, subject } from './runs.ts';
 
@@ -105,7 +105,11 @@ const targetsOf = (outcomes: readonly Outcome[], kind: string) =>
     fault.kind === kind && 'targets' in fault ? [fault.targets as string[]] : [],
   );
 
-describe.each(Object.entries(cases))('%s', (_, { protocol, lines, strategy, check, excludedBy }) => {
+/** Another case has the same strategy, and names the same assumption. */
+const repeating = new Set<Protocol>([own.lockByWallClock, own.lockRenewedLocally]);
+const tried = Object.entries(cases).filter(([, { protocol }]) => isRelease || !repeating.has(protocol));
+
+describe.each(tried)('%s', (_, { protocol, lines, strategy, check, excludedBy }) => {
   test('is found, and shrinks', async () => {
     const finding = await subject(protocol, lines).finding(strategy, 60);
     expect(finding?.check).toBe(check);

@@ -1,6 +1,6 @@
 /** What the phase of single faults finds in programs, and that its runs are ordinary runs. */
 import { fileURLToPath } from 'node:url';
-import { afterEach, describe, expect, test, vi } from 'vitest';
+import { afterEach, beforeAll, describe, expect, test, vi } from 'vitest';
 import type { Outcome } from '../../../../sim/engine/index.ts';
 import { firstDifference, planOf } from '../../../../sim/engine/run/plan.ts';
 import { singleFaultSeed } from '../../../../sim/engine/search/seed.ts';
@@ -25,11 +25,6 @@ const gateways = (MOVES: string, more: object = {}) => ({
   machines: { db: { run: fixture('database') }, gateway: { run: fixture('gateway'), count: 3 } },
   workload: { type: 'kv', run: fixture('gateway-client'), env: { MOVES } },
   ...more,
-});
-
-/** A client that never moves only uses the first gateway. */
-const oneGateway = gateways('never', {
-  machines: { db: { run: fixture('database') }, gateway1: { run: fixture('gateway') } },
 });
 
 test('every fault of the table is tried, and the plan of each run repeats it', async () => {
@@ -100,21 +95,27 @@ test('only the faults that the scenario allows are tried', async () => {
   expect(new Set(outcomes.flatMap(({ faults }) => Object.keys(faults)))).toEqual(new Set(['pause']));
 });
 
-test('clients are only hit if they run code of the system', async () => {
-  onlyFaults('freeze');
-  expect(await triedOn(oneGateway)).toContain('freeze at rest: the client is idle');
-  expect(await triedOn(store())).not.toContain('freeze at rest: the client is idle');
-});
+describe('freezes', () => {
+  let outcomes: Outcome[];
+  beforeAll(async () => {
+    onlyFaults('freeze');
+    // A client that never moves only uses the first gateway.
+    const machines = { db: fixture('database'), gateway1: fixture('gateway'), unused: fixture('database') };
+    outcomes = await (await phaseOf(gateways('never', { machines }))).play();
+    vi.restoreAllMocks();
+  });
 
-test('a fault that has had no effect does not count as tried', async () => {
-  onlyFaults('freeze');
-  const { machines, workload } = oneGateway;
-  const outcomes = await (
-    await phaseOf({ machines: { ...machines, unused: fixture('database') }, workload })
-  ).play();
-  expect(outcomes.flatMap(({ singleFaults }) => singleFaults!.missed)).toContain(
-    'freeze at rest: unused is idle',
-  );
+  test('only hit clients that run code of the system', async () => {
+    onlyFaults('freeze');
+    expect(triedIn(outcomes)).toContain('freeze at rest: the client is idle');
+    expect(await triedOn(store())).not.toContain('freeze at rest: the client is idle');
+  });
+
+  test('do not count as tried if they have had no effect', () => {
+    expect(outcomes.flatMap(({ singleFaults }) => singleFaults!.missed)).toContain(
+      'freeze at rest: unused is idle',
+    );
+  });
 });
 
 test('a system gets twice as long to recover as the longest fault has lasted', async () => {
@@ -178,9 +179,8 @@ describe('the syncs that fail by default', () => {
 
 test.each([
   [{ type: 'transfer' }, 'all-or-nothing'],
-  [{ type: 'book' }, 'all-or-nothing'],
   [{ type: 'events', polls: 0 }, 'event-log'],
-  [{ type: 'cache' }, 'fresh-as-promised'],
+  ...forRelease([{ type: 'book' }, 'all-or-nothing'], [{ type: 'cache' }, 'fresh-as-promised']),
 ])('the workload %j is served, and a careless client fails %s', async (workload, violated) => {
   onlyFaults('lost message', 'isolation');
   const system = (BUG: string) => ({
@@ -200,14 +200,12 @@ describe('a replica is lost for good', () => {
     return played.filter((name) => name.startsWith('loss for good'));
   };
 
-  test('if a client has done without each of them', async () => {
-    expect(await losses(gateways('after any error'))).toHaveLength(3);
-  });
-
-  test('but no other server, whatever it is called', async () => {
+  test.each<[string, object]>([
+    ...forRelease<[string, object]>(['and there is only a database besides', {}]),
+    ['but no other server, whatever it is called', { leader: { run: fixture('database') } }],
+  ])('if a client has done without each of them, %s', async (_, others) => {
     const { machines, workload } = gateways('after any error');
-    const system = { machines: { ...machines, leader: { run: fixture('database') } }, workload };
-    expect(await losses(system)).toHaveLength(3);
+    expect(await losses({ machines: { ...machines, ...others }, workload })).toHaveLength(3);
   });
 
   test('as the leader and as a follower, if they elect one', async () => {
@@ -301,21 +299,24 @@ test('without a leader, the messages of each machine at rest are steps of their 
   expect(tried.filter((name) => name.includes(' at rest: '))).toHaveLength(6);
 });
 
-test('a client that has sat out a freeze still trusts the old leader, and reads from it as it wakes', async () => {
-  onlyFaults('freeze');
-  const program = (BUG: string) => ({ run: adapter, env: { PROTOCOL: 'lease', BUG } });
-  const system = (BUG: string) => ({
-    machines: { n: { ...program(BUG), count: 3 } },
-    workload: { type: 'kv', ...program(BUG) },
+// `rounds.slow.test.ts` has a stale read at the end of a freeze, and several that an isolation shows.
+if (isRelease)
+  test('a client that has sat out a freeze still trusts the old leader, and reads from it as it wakes', async () => {
+    onlyFaults('freeze');
+    const program = (BUG: string) => ({ run: adapter, env: { PROTOCOL: 'lease', BUG } });
+    const system = (BUG: string) => ({
+      machines: { n: { ...program(BUG), count: 3 } },
+      workload: { type: 'kv', ...program(BUG) },
+    });
+    expect(await resultOf(system('lease-from-reply'))).toBe('linearizable');
   });
-  expect(await resultOf(system('lease-from-reply'))).toBe('linearizable');
-});
 
-test('a cache is found out if it acknowledges a write that one server has missed', async () => {
-  onlyFaults('isolation', 'cut link');
-  const machines = { n: { run: other('ticking-cache'), count: 3, env: { BUG: 'best-effort' } } };
-  const nemesis = { faults: ['partition'] };
-  expect(await resultOf({ machines, nemesis, workload: { type: 'kv' }, checks: ['bounded-staleness'] })).toBe(
-    'bounded-staleness',
-  );
-});
+if (isRelease)
+  test('a cache is found out if it acknowledges a write that one server has missed', async () => {
+    onlyFaults('isolation', 'cut link');
+    const machines = { n: { run: other('ticking-cache'), count: 3, env: { BUG: 'best-effort' } } };
+    const nemesis = { faults: ['partition'] };
+    expect(
+      await resultOf({ machines, nemesis, workload: { type: 'kv' }, checks: ['bounded-staleness'] }),
+    ).toBe('bounded-staleness');
+  });

@@ -1,10 +1,12 @@
-/** Each read and write of a round has a planted bug that is missed without it. */
+/** Each read and write of a round has a planted bug that is missed without it. Only a release tests that it is missed. */
 import { afterEach, expect, test, vi } from 'vitest';
+import { distinctBy } from '../../../../sim/check/collections.ts';
 import {
   dataRound,
   preparations,
 } from '../../../../sim/engine/search/strategies/single-faults/data-round.ts';
 import { lockRound } from '../../../../sim/engine/search/strategies/single-faults/lock-round.ts';
+import { forRelease, isRelease } from '../../../release.ts';
 import { fixture, onlyFaults, phaseOf, resultOf, sessions, store } from './phase.ts';
 
 afterEach(() => vi.restoreAllMocks());
@@ -17,6 +19,16 @@ function leaveOut(name: string): void {
     return true;
   };
   vi.spyOn(parts.find((part) => part.name === name)!, 'play').mockImplementation(nothing as never);
+}
+
+/** Expects the phase to find a bug, and for a release also to miss it without a part. */
+async function expectFoundBy(name: string, system: object, fault: string, check: RegExp): Promise<void> {
+  const { result } = await phaseOf(system);
+  onlyFaults(fault);
+  expect(await result()).toMatch(check);
+  if (!isRelease) return;
+  leaveOut(name);
+  expect(await result()).toBe('passed');
 }
 
 const ofStores = [
@@ -47,26 +59,22 @@ const settings: Record<string, object> = {
   'keeps a copy for as long as it is read': { checks: [{ 'bounded-staleness': { within: '1s' } }] },
 };
 
-test.each(ofStores)('without the %s, no %s shows a store that %s', async (name, fault, bug) => {
-  const { result } = await phaseOf({ ...store(bug), ...settings[bug] });
-  onlyFaults(fault);
-  expect(await result()).toMatch(/^(linearizable|bounded-staleness)$/);
-  leaveOut(name);
-  expect(await result()).toBe('passed');
-});
+/** Some bugs need two parts, and are found by the same runs for both. */
+const searched = isRelease ? ofStores : distinctBy(ofStores, ([, , bug]) => bug);
+
+test.each(searched)('only with the %s, the fault "%s" shows a store that %s', (name, fault, bug) =>
+  expectFoundBy(name, { ...store(bug), ...settings[bug] }, fault, /^(linearizable|bounded-staleness)$/),
+);
 
 const ofClients = [
   ['calls of the same client', 'cancelled call', 'takes a write right after a cancelled call for its retry'],
   ['fresh client during the fault', 'isolation', 'starts out empty if the backup does not answer'],
 ] as const;
 
-test.each(ofClients)('without the %s, no %s shows a client that %s', async (name, fault, bug) => {
+test.each(ofClients)('only with the %s, the fault "%s" shows a client that %s', async (name, fault, bug) => {
   const { machines, ...rest } = sessions(bug);
-  const { result } = await phaseOf({ machines: { ...machines, backup: machines.store }, ...rest });
-  onlyFaults(fault);
-  expect(await result()).toBe('linearizable');
-  leaveOut(name);
-  expect(await result()).toBe('passed');
+  const system = { machines: { ...machines, backup: machines.store }, ...rest };
+  await expectFoundBy(name, system, fault, /^linearizable$/);
 });
 
 const locks = (BUG = 'none') => ({
@@ -80,23 +88,20 @@ const ofLocks = [
   ['requests after the fault', 'freeze', 'releases the lock of another'],
 ] as const;
 
-test.each(ofLocks)('without the %s, no %s shows a lock server that %s', async (name, fault, bug) => {
-  const { result } = await phaseOf(locks(bug));
-  onlyFaults(fault);
-  expect(await result()).toBe('lease');
-  leaveOut(name);
-  expect(await result()).toBe('passed');
-});
+test.each(ofLocks)('only with the %s, the fault "%s" shows a lock server that %s', (name, fault, bug) =>
+  expectFoundBy(name, locks(bug), fault, /^lease$/),
+);
 
 test('every part of a round has such a bug', () => {
   const names = parts.map(({ name }) => name).filter((name) => name !== 'end of the fault');
   expect(new Set([...ofStores, ...ofClients, ...ofLocks].map(([name]) => name))).toEqual(new Set(names));
 });
 
-test.each([
+test.each<[string, object]>([
   ['store', store()],
   ['lock server', locks()],
-  ['store with sessions', sessions()],
+  // `lives.slow.test.ts` passes this one with the faults of clients.
+  ...forRelease<[string, object]>(['store with sessions', sessions()]),
 ])('the %s without a bug passes the whole phase', async (_, system) => {
   expect(await resultOf(system)).toBe('passed');
 });
