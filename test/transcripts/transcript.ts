@@ -10,13 +10,18 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { expect, test } from 'vitest';
+import { isRelease } from '../release.ts';
 
 const update = process.env.UPDATE_TRANSCRIPTS === '1';
 
-/** One test for each step of `test/transcripts/<name>.txt`; its first line, a comment, is the title. */
+/**
+ * One test for each step of `test/transcripts/<name>.txt`; its first line, a comment, is the title.
+ * @param furtherExamples matches the scripts that only a release or an update runs
+ */
 export function transcript(
   name: string,
   execute: (script: readonly string[]) => string | Promise<string>,
+  furtherExamples?: RegExp,
 ): void {
   const file = fileURLToPath(new URL(`./${name}.txt`, import.meta.url));
   const text = readFileSync(file, 'utf8');
@@ -25,6 +30,7 @@ export function transcript(
   for (const step of steps) {
     const [script = '', expected = ''] = step.split(/^----\n/m);
     const lines = script.split('\n').filter((line) => line !== '' && !line.startsWith('#'));
+    if (!isRelease && !update && furtherExamples?.test(script)) continue;
     const title = /^# (.+)$/m.exec(script)?.[1] ?? lines.join('; ');
     test(title, async () => {
       const actual = `${await execute(lines)}\n`;

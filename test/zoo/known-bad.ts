@@ -25,7 +25,7 @@ export function testKnownBad(part: 'sample' | 'others'): void {
     index % sampleOneIn === 0 ? part === 'sample' : part === 'others' && (isComplete || ofEachCheck.has(bad)),
   );
   test('there are known-bad protocols', () => expect(knownBad.length).toBeGreaterThan(60));
-  for (const bad of chosen) describe(bad.name, () => testBugOf(bad));
+  for (const bad of chosen) describe(bad.name, () => testBugOf(bad, part === 'sample'));
 }
 
 /** The check that finds a bug, or the name of the bug if its scenario leaves that open. */
@@ -36,9 +36,9 @@ const ofEachCheck = new Set(new Map(knownBad.map((bad) => [checkOf(bad), bad])).
 /** Recording and explaining these takes several seconds each. */
 const longRuns = /^zoo\/(coordination|events|hlc|leaderless|shards|shipping)-/;
 
-function testBugOf(bad: Loaded): void {
-  // Further bugs of a check repeat the explanation of its violations.
-  const isExplained = isRelease || (ofEachCheck.has(bad) && !longRuns.test(bad.name));
+function testBugOf(bad: Loaded, isInSample: boolean): void {
+  // A record makes a run several times as expensive, and all checks share the code that explains it.
+  const isExplained = isRelease || (isInSample && ofEachCheck.has(bad) && !longRuns.test(bad.name));
   /** The first run that fails, without its record, which is large. */
   const first = once(async () => {
     const { record, ...outcome } = await pinnedRun(bad, isExplained ? 'full' : 'lean');

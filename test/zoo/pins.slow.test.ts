@@ -3,12 +3,16 @@
 import { expect, test } from 'vitest';
 import { shortForm } from '../../sim/engine/scenario/machines/spec.ts';
 import { loadedNamed } from '../determinism/runs.ts';
+import { isRelease } from '../release.ts';
 import { failingRun, foldersWithBugs, pinnedRun } from './pins.ts';
 import { loadedIn } from './zoo.ts';
 
+/** Each run of this program takes seconds, so a stale pin costs minutes. `npm run pins` has to find it all the same. */
+const costly = isRelease || process.env.UPDATE_PINS === '1' ? [] : ['programs/devices-trusting-locks'];
+
 const failing = (await Promise.all(foldersWithBugs.map(loadedIn)))
   .flat()
-  .filter(({ scenario }) => scenario.expect.verdict === 'failed');
+  .filter(({ name, scenario }) => scenario.expect.verdict === 'failed' && !costly.includes(name));
 
 test.each(failing)('$name is found within its bound, by the expected check', async (loaded) => {
   const { violations } = await pinnedRun(loaded);

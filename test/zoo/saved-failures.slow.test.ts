@@ -5,15 +5,16 @@ import { catalogue } from '../../scenarios/catalogue.ts';
 import { shrink, type Trial } from '../../sim/engine/index.ts';
 import { shortForm, systemName } from '../../sim/engine/scenario/machines/spec.ts';
 import { outcomeOf } from '../determinism/runs.ts';
+import { forRelease } from '../release.ts';
 import { failingRun } from './pins.ts';
 import { correct, environment, isLong, knownBad, share } from './zoo.ts';
 
-/** One for each kind of check: always, eventually, finally, and of histories. */
+/** One for each kind of check: always, eventually, finally, and of histories. `shrunk.slow.test.ts` has further ones of the last kind. */
 const sample = [
   'zoo/lock-serves-last-first',
   'zoo/lock-forgets-depth',
   'zoo/cache-tells-once',
-  'zoo/leaderless-trusts-clocks',
+  ...forRelease('zoo/leaderless-trusts-clocks'),
 ];
 const chosen = knownBad.filter(({ name }, at) => sample.includes(name) || (isLong && at % share === 0));
 const events = isLong ? 1_000_000 : 50_000;

@@ -22,7 +22,7 @@ const names = (await builtInScenarios())
   .map(({ name }) => name);
 
 /** Only a release runs them all. `one-line.slow.test.ts` sweeps every protocol. */
-const spread = names.filter((_, at) => isRelease || at % 7 === 0);
+const spread = names.filter((_, at) => isRelease || at % 21 === 0);
 
 test.each(spread)('%s', async (name) => {
   // The scenarios take turns with the strategies. A single short run may show too little, and only a count of seeds lets the sweep go on then.

@@ -52,9 +52,9 @@ async function shrunkFailure(loaded: Loaded) {
   return verdictWith;
 }
 
-/** These test the same as the others, but their runs are long. `saved-failures.slow.test.ts` shrinks those of the cache and the lock, too. */
-const costly = /cache-|coordination-|discovery-|events-|leaderless-|lock-|primary-|shards-|tcc-/;
-const chosen = ofEachFamily.filter((name) => isRelease || !costly.test(name));
+/** The others test the same. `saved-failures.slow.test.ts` shrinks those of the cache and the lock, too. */
+const sample = /election-|ids-|lamport-|placement-|traffic-/;
+const chosen = ofEachFamily.filter((name) => isRelease || sample.test(name));
 
 test.each(isLong ? knownBad.map(({ name }) => name) : chosen)('%s', async (name) => {
   const bad = await loadedNamed(name);

@@ -1,5 +1,6 @@
 /** Questions from a lecture, each written as a scenario in the most natural words. Each must get the answer of the textbooks. */
 import { describe, expect, test } from 'vitest';
+import { forRelease } from '../release.ts';
 import { check } from '../results.ts';
 
 /** The check that decides a question, and whether it holds. */
@@ -27,11 +28,11 @@ const questions: Readonly<Record<string, readonly Question[]>> = {
       { breaks: 'fencing' },
     ],
     ['fencing tokens do', { protocol: 'locks/single-node', ...pausedClient }, { holds: 'fencing' }],
-    [
+    ...forRelease<Question>([
       'a lock stays taken if its holder crashes before it has an expiry',
       { protocol: 'zoo/lock-in-two-steps', faults: [{ kill: 'one-client' }] },
       { breaks: 'progress' },
-    ],
+    ]),
     [
       'Redlock is not safe if servers restart at once without their locks',
       { protocol: 'zoo/redlock-forgets', nemesis: { faults: ['kill'] } },
@@ -111,11 +112,11 @@ const questions: Readonly<Record<string, readonly Question[]>> = {
     ['sagas are not isolated', { protocol: 'transactions/order' }, { breaks: 'order-isolation' }],
   ],
   caching: [
-    [
+    ...forRelease<Question>([
       'without a time to live, cache-aside may keep a stale value for ever, even without faults',
       { protocol: 'zoo/cache-fills-stale', ...cacheAside },
       { breaks: 'cache-coherent' },
-    ],
+    ]),
     ['leases prevent that', { protocol: 'caching', ...cacheAside }, { holds: 'cache-coherent' }],
   ],
 };
