@@ -15,7 +15,7 @@ import { calledFunctions } from '../../sim/engine/scenario/called-functions.ts';
 import { faultKinds, faultPages } from '../../sim/engine/scenario/faults/kinds.ts';
 import { runGuarded } from '../../sim/sandbox/harness/guarded.ts';
 import { loadScenario } from '../load.ts';
-import { isRelease, repetitions } from '../release.ts';
+import { forRelease, isRelease, repetitions } from '../release.ts';
 import { expectLaw, loaded, seedsOfStrategies } from './plan-law.ts';
 import { root } from './runs.ts';
 
@@ -40,26 +40,33 @@ const ofProtocols = [...catalogue.workloads.values()].flatMap((workload) => {
     : { type: workload.name, protocol: protocol.name, workload };
 });
 
-describe.each(ofProtocols)('the workload $type', ({ type, protocol, workload }) => {
-  // A release tries every strategy everywhere, and otherwise two cheap workloads do.
-  if (isRelease || type === 'cache' || type === 'lock')
-    test('with the strategies of a sweep', async () => {
-      const subject = await loaded({ protocol, workload: { type } });
-      await expectLaw(subject, seedsOfStrategies(subject.scenario));
-    });
+/** A release has all workloads. The tests of shrinking repeat the plans of further ones. */
+const sample = new Set(['kv', 'lock', 'mutex', 'cache', 'transfer', 'txn', 'lin-kv', 'broadcast']);
+const isTried = (workload: string) => isRelease || sample.has(workload);
 
-  test('with faults of the clients', async () => {
-    const options = 'concurrency' in workload.options ? { concurrency: 3 } : {};
-    const scenario = {
-      protocol,
-      duration: '1500ms',
-      recovery: '3s',
-      nemesis: againstClients,
-      workload: { type, clients: 2, rate: 30, ...options },
-    };
-    await expectLaw(await loaded(scenario), someSeeds(1));
-  });
-});
+describe.each(ofProtocols.filter(({ type }) => isTried(type)))(
+  'the workload $type',
+  ({ type, protocol, workload }) => {
+    // A release tries every strategy everywhere, and otherwise two cheap workloads do.
+    if (isRelease || type === 'cache' || type === 'lock')
+      test('with the strategies of a sweep', async () => {
+        const subject = await loaded({ protocol, workload: { type } });
+        await expectLaw(subject, seedsOfStrategies(subject.scenario));
+      });
+
+    test('with faults of the clients', async () => {
+      const options = 'concurrency' in workload.options ? { concurrency: 3 } : {};
+      const scenario = {
+        protocol,
+        duration: '1500ms',
+        recovery: '3s',
+        nemesis: againstClients,
+        workload: { type, clients: 2, rate: 30, ...options },
+      };
+      await expectLaw(await loaded(scenario), someSeeds(1));
+    });
+  },
+);
 
 test('the workload lock, whose holders outstay their leases', async () => {
   const workload = { type: 'lock', overstay: 60, ttlMax: '200ms', asking: true };
@@ -75,8 +82,12 @@ test('priorities change at the same times, although a warm-up has made the run l
   await expectLaw(await loaded(scenario), ['3+priorities']);
 });
 
-// Raft reads no wall clock, resolves no names and has no chores, so those faults would have no effect.
-test.each(faultKinds.filter((kind) => !['clock', 'dns', 'chore'].includes(kind)))(
+/** Raft reads no wall clock, resolves no names and has no chores. */
+const withoutEffect = ['clock', 'dns', 'chore'];
+/** Other tests in this file repeat these kinds. */
+const repeatedElsewhere = isRelease ? [] : ['kill', 'partition', 'pause', 'slow', 'packet'];
+
+test.each(faultKinds.filter((kind) => ![...withoutEffect, ...repeatedElsewhere].includes(kind)))(
   'a fault of the kind %s without a time',
   async (kind) => {
     const { at: _, ...fault } = parse(faultPages.get(kind)!.examples[0]!);
@@ -119,7 +130,7 @@ describe('exported functions', () => {
     events: 'streams',
   };
 
-  test.each(Object.keys(calledFunctions))('%s', async (type) => {
+  test.each(Object.keys(calledFunctions).filter(isTried))('%s', async (type) => {
     const machines = { n: { run: fixture(servers[type] ?? 'families') } };
     const workload = { type, clients: 2, rate: 20, ...(type === 'txn' && { isolation: 'serializable' }) };
     const subject = await loaded({ ...programs, machines, workload });
@@ -176,7 +187,7 @@ describe('HTTP', () => {
 
   test.each([
     ['requests that capture values', shop, listed],
-    ['a function', shop, { run: fixture('visitor.ts') }],
+    ...forRelease(['a function', shop, { run: fixture('visitor.ts') }]),
     ['a function that sends requests side by side', shop, { run: fixture('hasty-visitor.ts') }],
     ['a function whose session expires', expiring, { run: fixture('sessions-client.js') }],
     ['a key-value store', store, { model: 'kv', requests: { put: 'PUT /{key} {value}', get: 'GET /{key}' } }],
@@ -197,7 +208,7 @@ describe('Maelstrom', () => {
   const folder = mkdtempSync(join(tmpdir(), 'skerry-plans-'));
   afterAll(() => rmSync(folder, { recursive: true }));
 
-  test.each(workloadNames)('%s', async (name) => {
+  test.each(workloadNames.filter(isTried))('%s', async (name) => {
     const [bin, file] = [join(folder, `${name}.cjs`), join(folder, `${name}.yaml`)];
     writeFileSync(
       bin,

@@ -11,7 +11,7 @@ afterAll(() => pool.close());
 const seeds = ['1', '2', '3', '4'];
 
 /** A release has further scenarios of Raft. */
-const names = isRelease ? scenarioNames : ['raft/overthrow', 'zoo/raft-forgets-vote'];
+const names = isRelease ? scenarioNames : ['zoo/raft-forgets-vote'];
 
 describe.each(names)('%s', async (name) => {
   const loaded = await loadedNamed(name);

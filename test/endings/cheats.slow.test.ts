@@ -48,7 +48,7 @@ const isAllowed = ({ method, cheat, occasion }: Cheating) =>
 /** A plain sweep of a starter has more than this. */
 const seeds = 100;
 /** Only a release tries them all. This number shares no factor with those of the cheats and the occasions. */
-const sampleEvery = isRelease ? 1 : 7;
+const sampleEvery = isRelease ? 1 : 17;
 
 const { folder, skerry } = workplace();
 

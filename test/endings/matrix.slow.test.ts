@@ -78,9 +78,9 @@ const allowsReadBack = (system: System, way: Way) =>
 
 const isSlow = (way: Way) => way === 'Go' || way === 'executable';
 
-/** Outside a release, Go and executables only get one ailment for each verdict. Their clients are those of HTTP, which gets all. */
+/** Outside a release, protocols get all ailments. The other ways share their checks, and only get one for each verdict. */
 const isTried = (way: Way, ailment: string) =>
-  isRelease || !isSlow(way) || ['healthy', 'hanging', 'forgetful'].includes(ailment);
+  isRelease || way === 'protocol' || ['healthy', 'hanging', 'forgetful'].includes(ailment);
 
 /**
  * For Go and executables, the store restarts while clients work, and the lock at the very end. The remaining combination
@@ -200,9 +200,9 @@ describe.each(['protocol', 'functions', 'HTTP'] as const)(
           .flatMap(({ about }) => about.operations!.map(({ key }) => key)),
       );
 
-    describe.each([
+    describe.each<readonly [string, number]>([
       ['once', 1],
-      ['for longer than the bound', 35],
+      ...(isRelease || way === 'protocol' ? [['for longer than the bound', 35] as const] : []),
     ])('and for which another client asks %s', (_, attempts) => {
       test('fails progress by default', async () => {
         expect(await stalledKeysOf(orphaned('healthy', {}, attempts))).toContain('b');

@@ -1,4 +1,5 @@
 import { describe, expect, test } from 'vitest';
+import { isRelease } from '../release.ts';
 import { type Plan, play } from './real-hosts.ts';
 
 const lock = ['hold=4ms', 'work=2ms'];
@@ -192,12 +193,18 @@ test('duplicate ids of a known-bad protocol are found', {
   expect(verdict.verdict === 'failed' && verdict.violations[0]!.check).toBe('unique-ids');
 });
 
+/** The other protocols use the same hosts. */
+const sample = ['raft', 'locks/redlock', 'transactions/two-phase-commit', 'ids/snowflake', 'membership/swim'];
+
 describe('one server crashes and restarts, on real sockets and files', { timeout: 120_000 }, () => {
-  test.each(families)('$protocol', async ({ came = [], ...plan }) => {
-    const result = await play(plan);
-    expect(result.verdict).toEqual({ verdict: 'passed' });
-    expect(result.came).toEqual(came);
-    expect(result.history.length).toBe(plan.operations);
-    expect(result.history.filter(({ type }) => type === 'ok').length).toBeGreaterThan(plan.operations / 10);
-  });
+  test.each(families.filter(({ protocol }) => isRelease || sample.includes(protocol)))(
+    '$protocol',
+    async ({ came = [], ...plan }) => {
+      const result = await play(plan);
+      expect(result.verdict).toEqual({ verdict: 'passed' });
+      expect(result.came).toEqual(came);
+      expect(result.history.length).toBe(plan.operations);
+      expect(result.history.filter(({ type }) => type === 'ok').length).toBeGreaterThan(plan.operations / 10);
+    },
+  );
 });

@@ -8,6 +8,7 @@ import { readFailure } from '../../sim/sweep/findings/failure-file.ts';
 import type { AssertOptions, SimulationError } from '../../sim/testing/check.ts';
 import { type FaultLine, faultSchedule, topology, workload } from '../../sim/testing/fast-check.ts';
 import { checkProperty } from '../check-property.ts';
+import { forRelease } from '../release.ts';
 import { check } from '../results.ts';
 import { forgetfulPair } from './forgetful.ts';
 import { saveFailuresElsewhere } from './saved-elsewhere.ts';
@@ -183,7 +184,8 @@ describe('a protocol that is a value, and fails under a partition', () => {
     expect(shrunk!.scenario.faults).toMatchObject([{ fault: { kind: 'partition' } }]);
   });
 
-  test.each([fixed, written])(
+  // The next test saves and repeats the failure of a scenario without arbitraries, too.
+  test.each([written, ...forRelease(fixed)])(
     'is saved beside its test, and is the only run next time: %#',
     async (scenario) => {
       const first = await search(scenario, { seeds: 100 });

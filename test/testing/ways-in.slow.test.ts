@@ -9,6 +9,7 @@ import { assertHolds } from '../../sim/assert-holds.ts';
 import { simulate } from '../../sim/sim.ts';
 import type { Sim } from '../../sim/testing/simulate/types.ts';
 import { skerryHere } from '../cli/skerry.ts';
+import { isRelease } from '../release.ts';
 import { type Flaw, frowns, protocol, storeWith } from './fixtures/flawed.ts';
 
 const module = resolve('test/testing/fixtures/flawed.ts');
@@ -131,7 +132,10 @@ function accept(
 const passes = (text: RegExp) => [true, expect.stringMatching(text)];
 const fails = (text: RegExp) => [false, expect.stringMatching(text)];
 
-describe.each(Object.entries(ways))('%s', (_, [run, program]) => {
+/** Further tests in this file accept findings in these ways. */
+const acceptingElsewhere = ['assertHolds', 'simulate with a body', 'simulate with a workload'];
+
+describe.each(Object.entries(ways))('%s', (way, [run, program]) => {
   test('passes, but tells of the warning of a check', async () => {
     expect(await run({ warns: true })).toEqual(passes(/the store is dusty/));
   });
@@ -142,11 +146,12 @@ describe.each(Object.entries(ways))('%s', (_, [run, program]) => {
     expect(await run({ flaw: 'refuses-writes' })).toEqual(fails(reason));
   });
 
-  test('fails at a finding until that is accepted, and then still tells of it', async () => {
-    expect(await run({ flaw: 'loses-writes' })).toEqual(fails(/seed \S+/));
-    accept('linearizable', program());
-    expect(await run({ flaw: 'loses-writes' })).toEqual(passes(/accepted.*see ticket 7/s));
-  });
+  if (isRelease || !acceptingElsewhere.includes(way))
+    test('fails at a finding until that is accepted, and then still tells of it', async () => {
+      expect(await run({ flaw: 'loses-writes' })).toEqual(fails(/seed \S+/));
+      accept('linearizable', program());
+      expect(await run({ flaw: 'loses-writes' })).toEqual(passes(/accepted.*see ticket 7/s));
+    });
 
   test('does not pass if a run does not repeat', async () => {
     expect(await run({ flaw: 'remembers-runs' })).toEqual(fails(/two runs.* differed|not deterministic/));

@@ -11,7 +11,7 @@ import { descendantsOf } from '../../bench/process-tree.ts';
 import { beginLiveRun, serving } from '../../cli/live-page.ts';
 import { failureIn, workplace } from '../../cli/skerry.ts';
 import { hasPackages } from '../../packages/installed.ts';
-import { isRelease } from '../../release.ts';
+import { forRelease, isRelease } from '../../release.ts';
 import { hasServers } from '../databases/servers.ts';
 import { canRunExecutables, canTrapCpuid, withoutExecutables } from './executables.ts';
 
@@ -294,7 +294,7 @@ describe.skipIf(!canRunExecutables)(`executables (${withoutExecutables})`, () =>
 
     test.each([
       ['run --seeds 100000', 'SIGKILL'],
-      ['play skerry.yaml', 'SIGKILL'],
+      ...forRelease(['play skerry.yaml', 'SIGKILL'] as const),
       ['play skerry.yaml', 'SIGINT'],
     ] as const)('keeps no process when skerry %s gets %s', async (command, signal) => {
       program('forker', 'fork(); fork(); for (;;) usleep(1000);');

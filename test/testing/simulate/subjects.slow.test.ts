@@ -39,7 +39,17 @@ function testsOf(load: () => Promise<Subject>): void {
     });
 }
 
-describe.each(Object.entries(subjects))('%s', (_, subject) => testsOf(async () => subject));
+/** `failures.test.ts` has the late copy, and `workloads.slow.test.ts` has further stores under a workload. */
+const sample = [
+  'data in memory, judged by the calls of the test',
+  'a lease that a crash forgets',
+  'a transfer in two writes',
+];
+
+describe.each(Object.entries(subjects).filter(([name]) => isRelease || sample.includes(name)))(
+  '%s',
+  (_, subject) => testsOf(async () => subject),
+);
 
 describe.skipIf(!hasPackages).each(['redlock', ...forRelease('automerge', 'bentocache')])(
   `%s (${withoutPackages})`,
