@@ -5,6 +5,8 @@ import { numbered } from '../../engine/scenario/hosts.ts';
 import { UsageError } from '../../platform/usage-error.ts';
 import { isFile, manifestIn, textIn } from '../../programs/commands/files.ts';
 import { Code } from '../reading/code.ts';
+import { type Container, readContainers } from '../reading/compose.ts';
+import { scriptsAt, serviceOfImage } from '../reading/databases.ts';
 import { asRelative, startProgram } from '../reading/scripts.ts';
 import type { ServerAddress } from './addresses.ts';
 import type { MachineEntries } from './cluster-job.ts';
@@ -34,14 +36,34 @@ export function libraryOfProject(): Library | undefined {
   const subject = words.lockLibrary.test(headline) ? 'locks' : words.cache.test(headline) && 'caches';
   if (!subject) return undefined;
   const language = languageOfProject() ?? 'javascript';
-  const source = sourcesOfLibraries[language]?.();
+  const source = (sourcesOfLibraries[language] ?? sourceBesideStores)();
   if (source === undefined) return undefined;
+  const isQuorum = words.lockOnQuorum.test(`${headline} ${source}`);
+  const composed = storesOfCompose(isQuorum);
+  if (Object.keys(composed).length > 0) return { subject, ...talkingTo(composed) };
   const store = (['redis', 'postgres'] as const).find((each) => words[each].test(`${headline} ${source}`));
   // Only a library in JavaScript can run without servers, because skerry can call its functions.
   if (store === undefined && language !== 'javascript') return undefined;
-  const isQuorum = store === 'redis' && words.lockOnQuorum.test(`${headline} ${source}`);
-  return libraryOn(subject, store, isQuorum ? 3 : 1);
+  return libraryOn(subject, store, store === 'redis' && isQuorum ? 3 : 1);
 }
+
+const containersOf = (store: LibraryStore): Container[] =>
+  readContainers().filter(({ image }) => serviceOfImage(image) === store);
+
+/** The machines for the project's Compose file. Several Redis servers are only independent of each other if the library asks a quorum. */
+function storesOfCompose(isQuorum: boolean): MachineEntries {
+  const [redis, [postgres]] = [containersOf('redis'), containersOf('postgres')];
+  const init = postgres?.initScripts.flatMap((path) => scriptsAt(path, '.sql')) ?? [];
+  return {
+    ...(redis.length > 0 && serversOf('redis', isQuorum ? Math.max(3, redis.length) : 1)),
+    ...(postgres && { postgres: { service: 'postgres', ...(init.length > 0 && { init }) } }),
+  };
+}
+
+const serversOf = (store: LibraryStore, count: number): MachineEntries =>
+  Object.fromEntries(
+    (count === 1 ? [store] : numbered(store, count)).map((name) => [name, { service: store }]),
+  );
 
 /** The project in the working directory as a library that talks to so many independent servers. */
 export function libraryOn(
@@ -49,8 +71,7 @@ export function libraryOn(
   store: LibraryStore | undefined,
   count: number,
 ): Library {
-  const names = store === undefined ? [] : count === 1 ? [store] : numbered(store, count);
-  return { subject, ...talkingTo(Object.fromEntries(names.map((server) => [server, { service: store }]))) };
+  return { subject, ...talkingTo(store === undefined ? {} : serversOf(store, count)) };
 }
 
 /** The project as a library that talks to the machines of a scenario. Undefined unless all of them are Redis or Postgres. */
@@ -77,11 +98,17 @@ function talkingTo(machines: MachineEntries): Omit<Library, 'subject'> {
   };
 }
 
-/** In other languages, nothing shows cheaply whether a project has a program of its own. */
+/** For these languages, the code shows whether a project has a program of its own. */
 const sourcesOfLibraries: Readonly<Partial<Record<Language, () => string | undefined>>> = {
   javascript: sourceOfPackage,
   go: () => sourceOfGoLibrary(),
 };
+
+/** In any other language, a project counts as a library if its Compose file starts a store, and builds no program. Its code is not read. */
+function sourceBesideStores(): string | undefined {
+  const images = readContainers().map(({ image }) => image);
+  return images.some(serviceOfImage) && !images.includes('') ? '' : undefined;
+}
 
 const sourceOfGoLibrary = (): string | undefined =>
   new GoPrograms().servers.every((folder) => words.example.test(folder))
