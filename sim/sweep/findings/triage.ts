@@ -87,6 +87,8 @@ interface Group {
   readonly mayShrink: boolean;
   /** Whether at most half of the sweep's runs are in the group. A bug that fails most runs needs no incident, so incidents then tell nothing. */
   readonly isRare: boolean;
+  /** The findings of earlier groups that fail the sweep. Shrinking may turn one anomaly into another, and so lead to one of these. */
+  readonly earlier: readonly Identified[];
 }
 
 /**
@@ -105,15 +107,16 @@ export async function triage(
   const findings: ReportedFinding[] = [];
   for (const runs of groupsOf(outcomes, context)) {
     const mayShrink = findings.filter(({ shrunk }) => shrunk).length < (expectsFailure ? 1 : shrunkMax);
-    const earlier = findings.length;
+    const earlierCount = findings.length;
+    const earlier = findings.filter(({ accepted, shrunk }) => shrunk && !accepted);
     const isRare = 2 * runs.length <= outcomes.length;
-    for (const finding of await findingsIn({ runs, mayShrink, isRare }, context)) {
+    for (const finding of await findingsIn({ runs, mayShrink, isRare, earlier }, context)) {
       // Shrinking may have led to a bug that is already known.
       const at = findings.findIndex((other) => isSameFinding(subject, other, finding));
       if (at >= 0)
         findings[at] = withSeedsOf(findings[at]!, {
           ...finding,
-          seeds: Math.max(0, finding.seeds! - (at < earlier ? countedBefore(runs) : 0)),
+          seeds: Math.max(0, finding.seeds! - (at < earlierCount ? countedBefore(runs) : 0)),
         });
       else if (finding.accepted)
         findings.push({ ...finding, replay: examiner.commandFor(finding.outcome.seed) });
@@ -166,7 +169,10 @@ async function findingsIn(group: Group, context: Triage): Promise<Identified[]> 
     return [{ ...(asFound.accepted ? asFound : await examine(first)), seeds: group.runs.length }];
   }
 
-  const found = [await examine(first)];
+  const earlierCauses = group.earlier.map(({ cause }) => cause!);
+  const found = [await examine(first, earlierCauses)];
+  // An earlier group has had its guesses about this bug.
+  const isKnown = group.earlier.some((other) => isSameFinding(subject, other, found[0]!));
   let waiting = group.runs.filter((run) => run !== first);
   /** The runs that were examined, but not shrunk far enough to differ from a finding. */
   const resembling: Outcome[] = [];
@@ -174,7 +180,8 @@ async function findingsIn(group: Group, context: Triage): Promise<Identified[]> 
     // A new bug that was mistaken for an accepted one would let the sweep pass, so we then look harder.
     const looksHarder = isThorough || found.every(({ accepted }) => accepted);
     const limit = furtherRunsMax[looksHarder ? 'behindAccepted' : 'usually'];
-    const mayGuess = found.length + resembling.length <= limit && examiner.mayGoOn();
+    const mayGuess =
+      (looksHarder || !isKnown) && found.length + resembling.length <= limit && examiner.mayGoOn();
     if (!mayGuess && !looksHarder) break;
 
     // A run that no finding explains comes first, and when we look harder, even beyond the limit. Any other choice is a guess.

@@ -186,7 +186,9 @@ async function shrinkJob(
       outcome: run,
       before: sizeOf(planOf(scenario, outcome), outcome),
     });
-    if (knownCauses.some((known) => isSameCause(known, causeOf(run.violations[0]!)))) progress.stop();
+    const cause = causeOf(run.violations[0]!);
+    if (knownCauses.some((known) => isSameCause(known, cause) && known.anomaly === cause.anomaly))
+      progress.stop();
   };
   let shrinkEvents = 0;
   const shrunk = await shrink(

@@ -2,6 +2,8 @@
 import { expect, test } from 'vitest';
 import { storeContract } from '../../../protocols/contracts/index.ts';
 import type { Host } from '../../../protocols/host.ts';
+import type { Violation } from '../../../sim/check/index.ts';
+import { withAnomalies } from '../../../sim/engine/run/judging/anomalies.ts';
 import { AcceptedFindings } from '../../../sim/sweep/findings/accepted-findings.ts';
 import { triage } from '../../../sim/sweep/findings/triage.ts';
 import { examinerOf } from '../../../sim/sweep/runner/examine.ts';
@@ -62,4 +64,13 @@ test('both anomalies of one run are findings, the earlier one first', async () =
 test('an accepted anomaly hides no other, and an entry without one covers both', async () => {
   expect(await findingsWith({ anomaly: 'wrong result' })).toEqual(['empty read', 'accepted wrong result']);
   expect(await findingsWith({})).toEqual(['accepted wrong result', 'accepted empty read']);
+});
+
+test.each([
+  [{ type: 'anomaly', name: 'G1a' }, 'G1a'],
+  [{ type: 'event', anomaly: 'duplicate' }, 'duplicate'],
+  [{ type: 'element', fate: 'lost' }, 'lost'],
+])('the evidence %j tells an anomaly, too', (evidence, anomaly) => {
+  const violation = { check: 'some', message: '', about: {}, evidence } as Violation;
+  expect(withAnomalies([violation])[0]!.cause).toMatchObject({ anomaly });
 });

@@ -5,9 +5,22 @@ import type { Violation } from '../../../check/index.ts';
 /** Undefined if the check has only one kind of violation, or skerry cannot tell its kinds apart. */
 function anomalyOf(violation: Violation): string | undefined {
   const { evidence } = violation;
-  if (evidence?.type !== 'linearizability') return undefined;
-  const read = missedWriteIn(violation)?.read;
-  return read !== undefined && read.f !== 'cas' && valueAfter(read) === null ? 'empty read' : 'wrong result';
+  switch (evidence?.type) {
+    case 'linearizability': {
+      const read = missedWriteIn(violation)?.read;
+      return read !== undefined && read.f !== 'cas' && valueAfter(read) === null
+        ? 'empty read'
+        : 'wrong result';
+    }
+    case 'anomaly':
+      return evidence.name;
+    case 'event':
+      return evidence.anomaly;
+    case 'element':
+      return evidence.fate;
+    default:
+      return undefined;
+  }
 }
 
 /** @param violations those of one run, with their causes */
