@@ -80,6 +80,7 @@ test('no seed draws a duration beyond the time at which the clients stop', () =>
   const scenario = minimal('transactions/order-2pc');
   const calibration = {
     timersUs: [],
+    longestTimerUs: 0,
     callTimeoutsUs: [3_000_000],
     leasesUs: [],
     optionsUs: [],

@@ -38,12 +38,7 @@ export function exclusionsFor(scenario: Scenario, shrunk: Scenario): Assumptions
       'offsetUs' in fault ? Math.abs(fault.offsetUs) : 'freeze' in fault ? Infinity : 0,
     ),
   );
-  const outageUs = Math.max(
-    0,
-    ...shrunk.faults
-      .filter(({ fault }) => outageKinds.includes(fault.kind))
-      .map(({ atUs = 0, forUs = Infinity }) => Math.min(forUs, shrunk.durationUs - atUs)),
-  );
+  const outageUs = longestOutageUsIn(shrunk);
   const choosesTargets = isOpen(scenario, 'nemesis.targets');
   const hasOverlaps =
     shrunk.workload.script?.some(({ overlaps }) => overlaps) ??
@@ -64,11 +59,20 @@ export function exclusionsFor(scenario: Scenario, shrunk: Scenario): Assumptions
       (limits?.offsetUsMax ?? assumes.skewUsMax) === undefined && {
         skewUsMax: Math.min(usual.skewUs, Math.ceil(skewUs / 10)),
       }),
-    ...(isOpen(scenario, 'nemesis.lasts') &&
+    ...((isOpen(scenario, 'nemesis.lasts') || nemesis.incidents === 'any length') &&
       outageUs >= outageUsMin &&
       assumes.outageUsMax === undefined && { outageUsMax: rounded(outageUs / 4) }),
   });
 }
+
+/** How long the longest kill, pause or partition of a script lasts. */
+export const longestOutageUsIn = ({ faults, durationUs }: Scenario): number =>
+  Math.max(
+    0,
+    ...faults
+      .filter(({ fault }) => outageKinds.includes(fault.kind))
+      .map(({ atUs = 0, forUs = Infinity }) => Math.min(forUs, durationUs - atUs)),
+  );
 
 /** The exclusions that runs have shown to matter. Shrinking may have stopped before it tried to do without a fault or a setting. */
 export function neededExclusions(

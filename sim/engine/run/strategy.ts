@@ -23,6 +23,8 @@ export interface Strategy {
   readonly about: string;
   /** Whether a sweep of this scenario uses the strategy for some of its seeds. If not, a seed can still name it explicitly. */
   appliesTo(subject: SearchSubject): boolean;
+  /** Another strategy that takes the place of this one in the run of a seed, if any. Unlike `appliesTo`, this knows the profile. */
+  variantFor?(given: Scenario, profile: Profile, choices: Choices): Strategy | undefined;
   /** Whether the settings that a scenario leaves open keep their defaults. Default: the seed draws them. */
   readonly keepsDefaults?: boolean;
   /** The values that it wants. They take the place of drawn ones, and are ignored for settings that the scenario does not leave open. */

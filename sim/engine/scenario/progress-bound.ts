@@ -1,4 +1,5 @@
 /** How long a system may take to serve its clients once the faults are over. */
+import { outlastFactor } from '../world/machines/timeouts.ts';
 import type { CheckSpec, Scenario } from './scenario.ts';
 
 /** The check that sets that bound, and that fails if the final reads or the probes are not served within it. */
@@ -16,7 +17,7 @@ export const patientProgressMs = 60_000;
 /** Like `patientProgressMs`, unless a fault is long: a client that doubles its pauses may sleep for as long again as that has lasted. */
 export function patientMsAfterFaults({ faults, nemesis }: Pick<Scenario, 'faults' | 'nemesis'>): number {
   const lengthsUs = [...faults, ...(nemesis?.incident?.faults ?? [])].map(({ forUs = 0 }) => forUs);
-  return Math.max(patientProgressMs, ...lengthsUs.map((us) => Math.ceil((1.25 * us) / 1000)));
+  return Math.max(patientProgressMs, ...lengthsUs.map((us) => Math.ceil((outlastFactor * us) / 1000)));
 }
 
 /** How long to wait for a timeout that cannot be measured, because it is only a constant in the code. Few such timeouts exceed a minute. */

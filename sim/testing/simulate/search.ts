@@ -42,7 +42,7 @@ export interface TestRun<Plan> {
   readonly thrown: { readonly error: unknown } | undefined;
   /** If that error is one of `eventually` after its hold: how long the hold was. */
   readonly relapseUs?: number | undefined;
-  /** For a body's failure that has been shrunk: how long the longest of its faults has lasted. */
+  /** For a failure that has been shrunk: how long the longest of its faults has lasted. */
   readonly neededFaultUs?: number;
   /** Only for a recorded run that has failed. */
   explain(): Finding;

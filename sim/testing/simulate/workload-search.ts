@@ -1,5 +1,6 @@
 /** Searches a test whose body only starts the machines. A contract's workload then calls them, and the search is that of any scenario. */
 
+import { longestOutageUsIn } from '../../engine/explain/exclusions.ts';
 import {
   buildFinding,
   type Finding,
@@ -140,6 +141,7 @@ export class WorkloadSearch implements Search<Scenario> {
       isStuck: false,
       lacksFaults: scenario.nemesis !== undefined && !hadFaults(outcome),
       usage: body?.usage,
+      ...(shrunk && { neededFaultUs: longestOutageUsIn(shrunk.scenario) }),
       draws,
       thrown: body?.thrown,
       explain: this.#explain.bind(this, testCase.plan, outcome, shrunk),

@@ -10,6 +10,8 @@ import { medianUs } from '../../world/distribution.ts';
 export interface Calibration {
   /** The timers that servers have set: heartbeats, elections, leases. */
   readonly timersUs: readonly number[];
+  /** The longest of all timers, up to an hour. */
+  readonly longestTimerUs: number;
   /** How long servers and clients were willing to wait for replies. */
   readonly callTimeoutsUs: readonly number[];
   /** How long the locks that clients got were valid. */

@@ -66,6 +66,7 @@ export function watchCalmRun({ world, recorder, system, scenario, workload, kind
     const hasTimeouts = [timers.all, calls.all, leases.all, optionsUs].some(({ length }) => length > 0);
     const calibration = {
       timersUs: timers.all,
+      longestTimerUs: timers.longestUs,
       callTimeoutsUs: calls.all,
       leasesUs: leases.all,
       optionsUs,

@@ -6,7 +6,7 @@ import { systemKindOf } from '../../scenario/kind.ts';
 import { isOpen, withoutOpenSettings } from '../../scenario/open.ts';
 import type { DrawnScenario, Scenario } from '../../scenario/scenario.ts';
 import { isSlowStart, waitingFor, warmUpOdds } from '../../scenario/slow-start.ts';
-import { needsCalibration } from '../profile/calibration.ts';
+import { type Calibration, needsCalibration } from '../profile/calibration.ts';
 import { withEndings } from '../profile/endings.ts';
 import { type Profile, withReplicas } from '../profile/profile.ts';
 import type { DrawnRun, Seed } from '../strategy.ts';
@@ -30,23 +30,24 @@ export interface DrawOptions {
 export function draw(
   written: Scenario,
   profile: Profile,
-  seed: Seed,
+  named: Seed,
   catalogue: Catalogue,
   options: DrawOptions = {},
 ): DrawnRun {
   const { record, replay, driver } = options;
   const given = withReplicas(withEndings(written, profile.endings), profile);
   // The profile may have parts that only other seeds need. They must not change this run.
-  const measured = usesCalibration(given, seed, options) ? profile.calibration : undefined;
+  const measured = usesCalibration(given, named, options) ? profile.calibration : undefined;
   const scaled = { ...profile, calibration: needsCalibration(given) ? measured : undefined };
-  const choices = new Choices(seed.base, {
-    ...seed.strategy.choices?.(seed),
+  const choices = new Choices(named.base, {
+    ...named.strategy.choices?.(named),
     record: record === 'full',
     ...(replay && { replay }),
   });
+  const seed = { ...named, strategy: named.strategy.variantFor?.(given, scaled, choices) ?? named.strategy };
 
   const chosen = replacing(
-    drawChosen(given, scaled, seed, catalogue, options, choices, measured?.timersUs),
+    drawChosen(given, scaled, seed, catalogue, options, choices, measured),
     seed.strategy.overrides?.(given) ?? [],
   );
   if (driver === undefined) chosen.push(...drawLinuxChoices(given, choices, chosen));
@@ -82,7 +83,7 @@ function drawChosen(
   catalogue: Catalogue,
   options: DrawOptions,
   choices: Choices,
-  timersUs: readonly number[] | undefined,
+  measured: Calibration | undefined,
 ): ChosenSetting[] {
   const { strategy } = seed;
   const { contention = [1, 3], allowsIncidents, hasSingleFault, undrawn = [] } = strategy;
@@ -105,7 +106,7 @@ function drawChosen(
     return settings;
   return [
     ...settings,
-    ...drawIncident(withSettings(given, settings), seed.base, choices, catalogue, timersUs),
+    ...drawIncident(withSettings(given, settings), seed.base, choices, catalogue, measured),
   ];
 }
 

@@ -10,9 +10,12 @@ import { systemOf } from '../../scenario/machines/system.ts';
 import type { Scenario } from '../../scenario/scenario.ts';
 import { killUsMax } from '../../world/faults/kill.ts';
 import { allowsFault, anyServer } from '../../world/faults/permissions.ts';
+import { outlastFactor } from '../../world/machines/timeouts.ts';
 import type { Distribution, Incident, NemesisKind, NemesisSpec, Storage } from '../../world/spec.ts';
 import type { Outcome } from '../outcome.ts';
+import type { Calibration } from '../profile/calibration.ts';
 import { type ChosenSetting, createSetting } from './chosen.ts';
+import { rateOf } from './slow.ts';
 
 /** The key of a seed's incident in `Outcome.drawn`. */
 export const incidentPath = 'nemesis.incident';
@@ -20,7 +23,9 @@ export const incidentPath = 'nemesis.incident';
 /** Is equal for runs with the same kind of incident on the same machine; undefined for those without one. */
 export const incidentOf = ({ drawn }: Pick<Outcome, 'drawn'>): string | undefined => drawn?.[incidentPath];
 
-interface Occasion {
+type Timers = Pick<Calibration, 'timersUs' | 'longestTimerUs'>;
+
+interface Occasion extends Timers {
   readonly random: RandomStream;
   readonly targets: readonly string[];
   /**
@@ -31,8 +36,6 @@ interface Occasion {
   /** The time until the safety phase would end. */
   readonly leftUs: number;
   readonly nemesis: NemesisSpec;
-  /** The timers of the system, the shortest first. */
-  readonly timersUs: readonly number[];
 }
 
 interface IncidentKind {
@@ -72,7 +75,7 @@ const outage: IncidentKind = {
 
 /** A lease is often only a comparison with the clock, and is rarely longer than half a minute. */
 const pauseUsMin = 40_000_000;
-/** The other machines work all through a pause, which makes a longer one too costly. */
+/** The other machines work all through a pause, which makes a longer one too costly at the usual pace. */
 const timerUsMax = 300_000_000;
 
 /** A program that is paused goes on as if nothing had happened, although its leases and sessions have run out. */
@@ -86,8 +89,26 @@ const longPause: IncidentKind = {
     // A lease is often renewed twice in its life. Code may take a far longer gap for a sleep of its computer, and forgive that.
     const firstUs = outlasting(2.5, pauseUsMin / 4);
     const fault = { kind: 'pause', targets } as const;
-    const second = { afterUs: 2 * firstUs, forUs: Math.max(pauseUsMin, outlasting(1.25, timerUsMax)), fault };
+    const second = {
+      afterUs: 2 * firstUs,
+      forUs: Math.max(pauseUsMin, outlasting(outlastFactor, timerUsMax)),
+      fault,
+    };
     return { faults: firstUs > 0 ? [{ afterUs: 0, forUs: firstUs, fault }, second] : [second] };
+  },
+};
+
+/** The clients perform about so many operations in such a run, which ends after so many events even if the pause is not over. */
+const slowRun = { operations: 200, shortRunEvents: 40_000 };
+
+/** For a system with a timer that `longPause` does not outlast. */
+const longestPause: IncidentKind = {
+  ...longPause,
+  name: 'a very long pause',
+  draw({ targets, longestTimerUs }) {
+    const forUs = Math.ceil(outlastFactor * longestTimerUs);
+    // The slow clients need some time to begin.
+    return { faults: [{ afterUs: Math.ceil(forUs / 10), forUs, fault: { kind: 'pause', targets } }] };
   },
 };
 
@@ -175,7 +196,7 @@ export function drawIncident(
   seed: string,
   choices: Choices,
   catalogue: Catalogue,
-  timersUs: readonly number[] = [],
+  timers: Timers = { timersUs: [], longestTimerUs: 0 },
 ): ChosenSetting[] {
   const { durationUs } = scenario;
   const nemesis = scenario.nemesis!;
@@ -183,7 +204,11 @@ export function drawIncident(
   const { all, databases } = targetsOf(scenario, catalogue);
   if (all.length === 0) return [];
   const random = choices.stream('draw incident');
-  const kind = [kinds[Number(seed) % kinds.length] ?? random.pick(kinds), longPause].find((each) =>
+  const listed = kinds[Number(seed) % kinds.length] ?? random.pick(kinds);
+  // Ordinary seeds have bad links too, so this kind can spare every other round of the list.
+  const isSpare = listed === badLink && Math.floor(Number(seed) / kinds.length) % 2 === 0;
+  const needsLongest = isSpare && incidents === 'any length' && timers.longestTimerUs > timerUsMax;
+  const kind = [...(needsLongest ? [longestPause] : []), listed, longPause].find((each) =>
     each.isAllowed(nemesis),
   );
   if (kind === undefined) return [];
@@ -194,7 +219,7 @@ export function drawIncident(
   const storage = allowed.includes('keep') ? 'keep' : allowed[0]!;
   const incident = {
     atUs,
-    ...kind.draw({ random, targets: [target], storage, leftUs: durationUs - atUs, nemesis, timersUs }),
+    ...kind.draw({ random, targets: [target], storage, leftUs: durationUs - atUs, nemesis, ...timers }),
   };
   const endUs = Math.max(durationUs, ...incident.faults.map(({ afterUs, forUs }) => atUs + afterUs + forUs));
   const { adds } = kind;
@@ -202,9 +227,16 @@ export function drawIncident(
   const changes = {
     nemesis: { incident, ...added },
     ...(incidents === 'any length' && { durationUs: endUs }),
+    ...(kind === longestPause && slowedDown(scenario, endUs)),
   };
   return [createSetting(incidentPath, `${kind.name} of ${target}`, changes)];
 }
+
+const slowedDown = ({ workload }: Scenario, durationUs: number): ChosenSetting['changes'] => ({
+  shortRunEvents: slowRun.shortRunEvents,
+  workload: { rate: Math.min(workload.rate, rateOf(slowRun.operations / durationUs)) },
+  temporary: { 'workload.rate': true },
+});
 
 /** The servers that the nemesis may target, and the databases among them. */
 function targetsOf(scenario: Scenario, catalogue: Catalogue) {

@@ -14,8 +14,6 @@ const second = 1_000_000;
  * timer, cannot be measured. Repeated values are drawn more often.
  */
 export const commonTimeoutsUs = [5, 10, 10, 10, 30, 30, 30, 60, 60, 300].map((seconds) => seconds * second);
-/** A longer option or timer probably stands for "never". */
-export const timeoutUsMax = 3600 * second;
 
 /** Whether the scenario leaves it to its seeds how long faults, runs and the recovery take. */
 export const mayBeSlow = (scenario: Pick<Scenario, 'varied'>): boolean =>

@@ -25,11 +25,12 @@ import { isOpen } from '../../scenario/open.ts';
 import type { Changes, Scenario, TemporarySetting } from '../../scenario/scenario.ts';
 import { medianUs } from '../../world/distribution.ts';
 import { allowsFault } from '../../world/faults/permissions.ts';
+import { timeoutUsMax } from '../../world/machines/timeouts.ts';
 import type { Distribution } from '../../world/spec.ts';
 import { type Calibration, hiddenTimeouts, knownTimeouts, weightedTimeouts } from '../profile/calibration.ts';
 import type { Profile } from '../profile/profile.ts';
 import { type ChosenSetting, createSetting, withSettings } from './chosen.ts';
-import { commonTimeoutsUs, mayBeSlow, rateOf, stopAfter, timeoutUsMax } from './slow.ts';
+import { commonTimeoutsUs, mayBeSlow, rateOf, stopAfter } from './slow.ts';
 
 interface DrawOptions {
   readonly catalogue: Catalogue;

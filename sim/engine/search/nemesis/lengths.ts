@@ -3,12 +3,10 @@ import type { RandomStream } from '../../kernel/choices.ts';
 import { type Calibration, knownTimeouts } from '../../run/profile/calibration.ts';
 import { progressCheck } from '../../scenario/progress-bound.ts';
 import type { Scenario } from '../../scenario/scenario.ts';
-import { Timeouts } from '../../world/machines/timeouts.ts';
+import { outlastFactor, Timeouts } from '../../world/machines/timeouts.ts';
 import type { World } from '../../world/world.ts';
 import { watchSteps } from './steps.ts';
 
-/** A fault, or a wait, is this much longer than what it must outlast. */
-export const outlastFactor = 1.25;
 /** A deadline that is only compared with a clock cannot be measured, so waits go on for this long if that is cheap. */
 const hiddenTimeoutUs = 75_000_000;
 /** A longer timer is more likely to be a chore than a timeout. */
@@ -38,8 +36,6 @@ export function watchTestLengths(world: World): () => number[] {
 
 /** A fault of a test that lasts longer than this is a *long* one. */
 export const longFaultUsMin = 4_000_000;
-/** No fault is made to outlast a timer that is longer than this. */
-const longTimerUsMax = 3_600_000_000;
 
 /**
  * Returns a function that draws the length of a long fault. A lease is often only a comparison with the clock, so no timer shows it. A
@@ -47,22 +43,18 @@ const longTimerUsMax = 3_600_000_000;
  * @param calmUs how long the test takes without faults
  */
 export function watchLongLengths(world: World, calmUs: number, random: RandomStream): () => number {
-  let timerUs = 0;
-  watchSteps(world, {
-    wait(us) {
-      if (us <= longTimerUsMax) timerUs = Math.max(timerUs, us);
-    },
-  });
+  const timers = new Timeouts();
+  watchSteps(world, { wait: (us) => timers.note(us) });
   const between = (fromUs: number, toUs: number) =>
     fromUs + Math.floor(((toUs - fromUs) * random.below(1000)) / 1000);
   return () => {
     const choices = [
       // Each doubling is as likely as the next.
       () => between(longFaultUsMin, 2 * longFaultUsMin) * random.pick([1, 2, 4, 8]),
-      ...(timerUs > longFaultUsMin ? [() => Math.ceil(outlastFactor * timerUs)] : []),
+      ...(timers.longestUs > longFaultUsMin ? [() => Math.ceil(outlastFactor * timers.longestUs)] : []),
     ];
     const leftUs = calmUs - world.nowUs;
-    const fitsTest = leftUs > 2 * longFaultUsMin && random.below(4) > 0;
+    const fitsTest = leftUs > 2 * longFaultUsMin && random.below(leftUs > hiddenTimeoutUs / 2 ? 16 : 4) > 0;
     return fitsTest ? between(Math.floor(0.55 * leftUs), Math.floor(0.9 * leftUs)) : random.pick(choices)();
   };
 }

@@ -120,6 +120,10 @@ export const connectionsOf = ({ from, to }: PeerMessage): number =>
 
 export const isReply = ({ role }: Packet): boolean => role !== 'send' && role !== 'call';
 
+/** The *exchange* of a message is its kind, and the groups of its two machines. An answer has none. */
+export const exchangeOf = ({ from, to, packet }: PeerMessage): string | undefined =>
+  isReply(packet) ? undefined : `${from.group} ${packet.kind.name} ${to.group}`;
+
 /**
  * Whether a program has read its disk, and takes messages.
  * @param kind default: any

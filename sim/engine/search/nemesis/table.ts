@@ -51,7 +51,7 @@ const messages: readonly StepType[] = ['datagram', 'call', 'link'];
 const everywhere: readonly StepType[] = [...messages, 'sending', 'write', 'operation'];
 const restartUs = 1_000;
 
-const groupOf = ({ world, group }: Machine): Machine[] =>
+export const groupOf = ({ world, group }: Machine): Machine[] =>
   (world as World).serverMachines.filter((other) => other.group === group);
 
 /** A fault of a kind as the nemesis would draw it. The other searches aim these kinds in ways of their own. */

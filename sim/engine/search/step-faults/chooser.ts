@@ -5,10 +5,12 @@ import { isOpen } from '../../scenario/open.ts';
 import type { Nemesis } from '../../world/faults/nemesis.ts';
 import type { Machine } from '../../world/machines/machine.ts';
 import type { Fault, FaultKind } from '../../world/spec.ts';
+import { build } from '../nemesis/faults.ts';
 import { watchTestLengths } from '../nemesis/lengths.ts';
 import type { NemesisRun } from '../nemesis/script.ts';
-import { isReply, type PeerMessage } from '../nemesis/steps.ts';
-import { type AimedFault, aimedFaultsFor, type StepType } from '../nemesis/table.ts';
+import { drawStaggeredOrder, staggeredReplicasMin } from '../nemesis/staggered-stop.ts';
+import type { PeerMessage } from '../nemesis/steps.ts';
+import { type AimedFault, aimedFaultsFor, groupOf, type StepType } from '../nemesis/table.ts';
 
 export interface TestStep {
   readonly type: StepType;
@@ -17,10 +19,6 @@ export interface TestStep {
   /** Present if a message has been sent. */
   readonly message?: PeerMessage;
 }
-
-/** The *exchange* of a message is its kind, and the groups of its two machines. An answer has none. */
-export const exchangeOf = ({ from, to, packet }: PeerMessage): string | undefined =>
-  isReply(packet) ? undefined : `${from.group} ${packet.kind.name} ${to.group}`;
 
 export interface ChosenFault {
   readonly fault: Fault;
@@ -45,6 +43,20 @@ const kindCounts = [1, 2, 2, 3, Infinity];
 /** A fault that is to last for some calls may keep the test from making them. It then lasts at least this long, and costs many retries. */
 const blockingUsMin = 1_000_000;
 const callCounts = [1, 2, 3, 4, 5, 6, 8, 12];
+
+/** The time between two stops of a staggered stop. Nobody knows how long the test needs for a write. */
+const staggersUs = [30_000, 300_000, 1_000_000];
+
+/** A staggered stop as a list of kills. The replicas outside the majority stay down for as long again. */
+function staggered(replicas: readonly Machine[], random: RandomStream): ChosenFault[] {
+  const { stopping, starting } = drawStaggeredOrder(replicas, random);
+  const gapUs = random.pick(staggersUs);
+  return stopping.map((replica, at) => {
+    const end =
+      replicas.length + (starting.includes(replica) ? starting.indexOf(replica) : 2 * replicas.length);
+    return { fault: build.crash([replica], 'keep'), afterUs: at * gapUs, forUs: (end - at) * gapUs };
+  });
+}
 
 const weighted = (kinds: readonly AimedFault[]): AimedFault[] =>
   kinds.flatMap((kind) => Array<AimedFault>(kind.weight).fill(kind));
@@ -109,7 +121,10 @@ export class StepFaultChooser implements FaultChooser {
     const kind = random.pick(kinds);
     const open = victims.filter((machine) => !this.#nemesis.permissions.spares(machine, kind.needs[0]));
     if (open.length === 0) return [];
-    const fault = kind.build({ victim: random.pick(open), message: step.message }, this.#nemesis);
+    const victim = random.pick(open);
+    const group = kind.hits === 'group' ? groupOf(victim) : [];
+    if (group.length >= staggeredReplicasMin && random.below(2) === 0) return staggered(group, random);
+    const fault = kind.build({ victim, message: step.message }, this.#nemesis);
     if (kind.forUs !== undefined) return [{ fault, forUs: kind.forUs }];
     if (random.below(2) === 0) return [{ fault, forUs: random.pick(this.#lengthsUs()) }];
     const forUs = Math.min(

@@ -3,7 +3,7 @@
  * because a long fault takes up time in which short ones would have found other bugs.
  *
  * A run only has room for one or two. So each seed aims at one *exchange*, and a rare exchange counts as much as that of the heartbeats. The seeds
- * take turns: every exchange gets the most revealing fault before any gets the next one.
+ * take turns: every exchange gets a fault before any gets the next one.
  */
 import type { RandomStream } from '../../kernel/choices.ts';
 import type { Nemesis } from '../../world/faults/nemesis.ts';
@@ -12,8 +12,8 @@ import { build } from '../nemesis/faults.ts';
 import { watchLongLengths } from '../nemesis/lengths.ts';
 import { drawFor } from '../nemesis/odds.ts';
 import type { NemesisRun } from '../nemesis/script.ts';
-import type { PeerMessage } from '../nemesis/steps.ts';
-import { type ChosenFault, exchangeOf, type FaultChooser, type TestStep } from './chooser.ts';
+import { exchangeOf, type PeerMessage } from '../nemesis/steps.ts';
+import type { ChosenFault, FaultChooser, TestStep } from './chooser.ts';
 
 /** What a test does without faults. */
 export interface CalmSteps {
@@ -92,14 +92,21 @@ const longFaults: readonly LongFault[] = [
   },
 ];
 
-/** Each as often as its weight says, and none twice before all have had a turn. */
-const rotation = [0, 1, 2, 3].flatMap((round) => longFaults.filter(({ weight }) => weight > round));
+/** Each as often as its weight says, spread evenly: the heavy ones have their second turn before the light ones have their first. */
+const rotation = longFaults
+  .flatMap((fault) =>
+    Array.from({ length: fault.weight }, (_, turn) => ({ fault, due: (turn + 0.5) / fault.weight })),
+  )
+  .sort((left, right) => left.due - right.due)
+  .map(({ fault }) => fault);
 
 /** The fault hits one of the first messages of its exchange, which leaves it room to end before the test does. */
 const nthMax = 8;
 /** An exchange that a run without faults has not shown, such as that of a takeover, gets a fault with odds of one in so many. */
-const newExchangeOdds = [2, 4, 8];
+const newExchangeOdds = [1, 2, 4];
 const choicesMax = 2;
+/** Gives the others time to catch up with a message, and still lets it arrive before its sender gives up. */
+const raceUs = 1_500_000;
 
 export class LongFaultChooser implements FaultChooser {
   readonly #nemesis: Nemesis;
@@ -138,10 +145,16 @@ export class LongFaultChooser implements FaultChooser {
     this.#choices += 1;
     const lengthUs = this.#drawLengthUs();
     const forUs = Math.min(lengthUs, nemesis.spec.outageUsMax ?? Infinity);
-    const { draw } =
-      this.#aim !== undefined && exchangeOf(message) === this.#aim.exchange
-        ? allowed[this.#aim.place % allowed.length]!
-        : random.pick(allowed);
+    const aim = exchangeOf(message) === this.#aim?.exchange ? this.#aim : undefined;
+    // Whatever a long fault has set off, such as a takeover, several machines may try at once.
+    if (
+      aim === undefined &&
+      this.#choices > 1 &&
+      permissions.allows('packet', 'delay') &&
+      random.below(4) > 0
+    )
+      return [{ fault: build.message('held', message), forUs: raceUs }];
+    const { draw } = aim === undefined ? random.pick(allowed) : allowed[aim.place % allowed.length]!;
     return draw({ message, lengthUs, forUs, random, nemesis }).map((each) => ({ forUs, ...each }));
   }
 

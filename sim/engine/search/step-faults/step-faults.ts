@@ -13,15 +13,9 @@ import { MessageKind, type Packet } from '../../world/network/packet.ts';
 import type { FaultKind } from '../../world/spec.ts';
 import { longFaultUsMin } from '../nemesis/lengths.ts';
 import { after, play, type Script, sleep } from '../nemesis/script.ts';
-import { type ComingEffect, type PeerMessage, watchSteps } from '../nemesis/steps.ts';
+import { type ComingEffect, exchangeOf, type PeerMessage, watchSteps } from '../nemesis/steps.ts';
 import type { StepType } from '../nemesis/table.ts';
-import {
-  type ChosenFault,
-  exchangeOf,
-  type FaultChooser,
-  StepFaultChooser,
-  type TestStep,
-} from './chooser.ts';
+import { type ChosenFault, type FaultChooser, StepFaultChooser, type TestStep } from './chooser.ts';
 
 export interface PlannedStepFault extends ChosenFault {
   /** Its step, as in `n1 sends vote to n2`. */
@@ -72,14 +66,13 @@ export class StepFaults {
   readonly #run: RunContext;
   readonly #nemesis: Nemesis;
   readonly #given: StepPlan | undefined;
-  /** The first that chooses anything at a step decides. */
-  readonly #choosers: readonly FaultChooser[];
+  readonly #short: FaultChooser;
+  readonly #long: FaultChooser | undefined;
   readonly #paceUs: number;
   /** How often each step has occurred. */
   readonly #steps = new Map<string, number>();
   /** Undefined until the test lingers. */
   #lingerUs: number | undefined;
-  readonly #isLong: boolean;
   #calls = 0;
   #holds = 0;
 
@@ -88,9 +81,7 @@ export class StepFaults {
     const random = world.choices.stream('step faults');
     [this.#run, this.#nemesis, this.#given] = [run, nemesis, plan];
     this.#paceUs = plan?.paceUs ?? random.pick(pacesUs);
-    this.#isLong = long !== undefined;
-    const short = new StepFaultChooser({ ...run, nemesis }, random, kinds);
-    this.#choosers = long === undefined ? [short] : [long, short];
+    [this.#short, this.#long] = [new StepFaultChooser({ ...run, nemesis }, random, kinds), long];
     world.observers.hearsAllData = true;
     watchSteps(world, {
       sent: (message) => this.#sent(message),
@@ -136,7 +127,7 @@ export class StepFaults {
 
   #drawLingerUs(): number {
     if (this.#given !== undefined) return this.#given.lingerUs ?? 0;
-    return this.#isLong ? lingerUsMax : this.#run.world.choices.stream('lingering').pick(lingersUs);
+    return this.#long ? lingerUsMax : this.#run.world.choices.stream('lingering').pick(lingersUs);
   }
 
   /** Until the task has ended, no fault starts, steps are not counted, and calls do not pause. */
@@ -201,15 +192,20 @@ export class StepFaults {
         if (planned.nth === nth && planned.at === at) this.#start(planned, step);
       return;
     }
-    const chosen =
-      this.injected.length < faultsMax
-        ? (this.#choosers
-            .values()
-            .map((each) => each.choose(step, kind))
-            .find(({ length }) => length > 0) ?? [])
-        : [];
-    if (chosen.length > 0 && this.injected.filter(({ started }) => isInForce(started)).length < inForceMax)
-      for (const each of chosen) this.#start({ at, nth, ...each }, step);
+    const long = this.#long?.choose(step, kind) ?? [];
+    for (const each of long.length > 0 ? long : this.#chooseShort(step, kind))
+      this.#start({ at, nth, ...each }, step);
+  }
+
+  #chooseShort(step: TestStep, kind: unknown): ChosenFault[] {
+    const chosen = this.injected.length < faultsMax ? this.#short.choose(step, kind) : [];
+    if (chosen.length === 0) return [];
+    const inForce = this.injected.filter(({ started }) => isInForce(started));
+    // A crash would wipe out the stale work that a long fault holds up.
+    const isStalled = inForce.some(
+      ({ planned }) => planned.forUs > longFaultUsMin && planned.fault.kind !== 'clock',
+    );
+    return inForce.length >= inForceMax || (isStalled && chosen[0]!.fault.kind === 'kill') ? [] : chosen;
   }
 
   #note({ message }: TestStep): void {
@@ -220,7 +216,7 @@ export class StepFaults {
 
   #start(planned: PlannedStepFault, { type }: TestStep): void {
     const { world } = this.#run;
-    const { at, nth, fault } = planned;
+    const { at, nth, fault, afterUs = 0 } = planned;
     const inject = () => {
       const forUs = Math.min(planned.forUs, this.#nemesis.untilUs - world.nowUs);
       const options = { label: `${at} ${nth}`, forUs, damage: 'none' } as const;
@@ -231,8 +227,9 @@ export class StepFaults {
     };
     // A fault of the network must catch the message. Only a kill can come between two effects of one turn.
     const isAtOnce = ['packet', 'partition', 'disk'].includes(fault.kind) || type === 'operation';
-    if (isAtOnce || (fault.kind === 'kill' && (type === 'write' || type === 'sending'))) inject();
-    else after(world, planned.afterUs ?? 0, inject);
+    const interrupts = fault.kind === 'kill' && (type === 'write' || type === 'sending');
+    if (!afterUs && (isAtOnce || interrupts)) inject();
+    else after(world, afterUs, inject);
   }
 
   *#endIfCostly(started: StartedFault): Script {

@@ -2,6 +2,7 @@
 
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
+import { neededExclusions } from '../../../../sim/engine/explain/exclusions.ts';
 import { planOf } from '../../../../sim/engine/run/plan.ts';
 import { withSettings } from '../../../../sim/engine/run/settings/chosen.ts';
 import { incidentPath } from '../../../../sim/engine/run/settings/incidents.ts';
@@ -92,6 +93,23 @@ test.each([
   expect(record!.faults).toMatchObject(lengthsUs.map((forUs) => ({ forUs, fault: { kind: 'pause' } })));
 });
 
+test('a slow run has a pause that outlasts a timer of an hour, and longer to recover', async () => {
+  const folder = projectOf({ 'timer.cjs': 'setInterval(() => {}, 3_600_000);' });
+  const { scenario, catalogue } = await load({
+    machines: { timer: join(folder, 'timer.cjs') },
+    checks: ['progress'],
+  });
+  const seed = seedsBetween(1, 20, scenario).find((each) =>
+    drawnBy(scenario, each, catalogue).settings.some(({ value }) => value === 'a bad link of timer'),
+  );
+  const { record } = await runGuarded(scenario, seed!, catalogue, { record: 'full' });
+  expect(record!.faults).toMatchObject([{ forUs: 4_500_000_000, fault: { kind: 'pause' } }]);
+  expect(record!.checks).toContainEqual({
+    name: 'progress',
+    options: expect.objectContaining({ within: 5_625_000 }),
+  });
+});
+
 test('there are none for protocols', async () => {
   expect(await incidentsOf({ machines: { store: { protocol: 'raft' } } })).toEqual([]);
 });
@@ -120,4 +138,9 @@ test('a long outage finds a program that gives up, and so does its script', asyn
   expect(outcome.violations[0]?.message).toContain('giving up');
   const scripted = await runGuarded(planOf(scenario, outcome), '1', catalogue);
   expect(scripted.violations).toEqual(outcome.violations);
+  const plan = planOf(scenario, outcome);
+  const necessity = plan.faults.map((line) => ({ line, isNeeded: true })) as never;
+  expect(neededExclusions(scenario, { scenario: plan, necessity, isCutShort: false })).toHaveProperty(
+    'maxOutage',
+  );
 });

@@ -232,6 +232,7 @@ describe('by default', () => {
     const { scenario, catalogue, runs } = subject(own.overlappingRanges, only('pause'));
     const calibration = {
       timersUs: [],
+      longestTimerUs: 0,
       callTimeoutsUs: [500_000],
       leasesUs: [],
       optionsUs: [],

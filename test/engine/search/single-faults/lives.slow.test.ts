@@ -75,6 +75,13 @@ const members = {
 };
 const catchUp = 'loss for good, after a catch-up from far behind';
 
+test('a staggered stop shows a Raft that elects a stale server after a start, and spares a correct one', async () => {
+  onlyFaults('staggered stop');
+  expect(await resultOf(raft('votes for anybody after a start'))).not.toBe('passed');
+  const [{ verdict, singleFaults }] = (await playWithPlans(raft())) as [Outcome];
+  expect([verdict, singleFaults!.tried.length]).toEqual(['passed', 1]);
+});
+
 describe('members', () => {
   test.each([
     ...forRelease(['sends no snapshot', 'progress']),

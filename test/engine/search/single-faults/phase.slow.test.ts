@@ -34,6 +34,7 @@ test('every fault of the table is tried, and the plan of each run repeats it', a
   elsewhere.push(
     'cancelled call',
     'delayed connection',
+    'staggered stop',
     'removal',
     'removal for good, while cut off',
     'loss for good, after a catch-up from far behind',

@@ -1,8 +1,8 @@
 /** An attack on work that takes several calls between servers, such as a commit or a saga. Each round injects a fault at one of its requests. */
 
+import { outlastFactor } from '../../../world/machines/timeouts.ts';
 import type { Attacker } from '../../nemesis/attacker.ts';
 import { build } from '../../nemesis/faults.ts';
-import { outlastFactor } from '../../nemesis/lengths.ts';
 import { isInForce } from '../../nemesis/open-faults.ts';
 import type { Script } from '../../nemesis/script.ts';
 import { isStreamed, listens, type PeerMessage } from '../../nemesis/steps.ts';

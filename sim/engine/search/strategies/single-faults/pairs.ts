@@ -9,7 +9,14 @@ import { allowsFault } from '../../../world/faults/permissions.ts';
 import { mayCrashSeveral, withSlowDisks } from '../../nemesis/settings.ts';
 import { isOfLocks } from './session.ts';
 import { isClientRole, operatorRoles } from './step-names.ts';
-import { allSingleFaults, failedSync, lastFaults, longWait, type SingleFault } from './table.ts';
+import {
+  allSingleFaults,
+  failedSync,
+  lastFaults,
+  longWait,
+  type SingleFault,
+  staggeredStop,
+} from './table.ts';
 
 /** A fault, and the step at which it hits. */
 export interface Pair {
@@ -52,6 +59,7 @@ function isAllowed(pair: Pair, given: Scenario): boolean {
     needs[1] === 'bridge' &&
     victimsOf(pair).filter((role) => !isClientRole(role)).length === serverCount(given);
   if (!isAdded && !allowsFault(given.nemesis!, needs[0], isSplit ? 'halves' : needs[1])) return false;
+  if (pair.fault === staggeredStop && (!systemKindOf(given).hasMajority || isOfLocks(given))) return false;
   if (target === 'all') return serverCount(given) > 1 && mayCrashSeveral(given);
   if (!victimsOf(pair).some(isClientRole)) return true;
   // A client may exit after a failed sync, which would end the sweep.

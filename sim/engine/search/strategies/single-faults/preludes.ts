@@ -1,9 +1,10 @@
-/** What leads up to some of the faults that end a run. */
+/** What leads up to the single faults that take several steps. */
 
 import type { Machine } from '../../../world/machines/machine.ts';
 import { build } from '../../nemesis/faults.ts';
 import { isInForce } from '../../nemesis/open-faults.ts';
 import type { Script } from '../../nemesis/script.ts';
+import { stopOneByOne } from '../../nemesis/staggered-stop.ts';
 import { lostWith, type RoundSession, writesMax } from './session.ts';
 
 /**
@@ -43,6 +44,24 @@ export function* catchUpFromFarBehind(session: RoundSession, follower: Machine):
   // A system that has not done without the others must not lose the only replica that has this write.
   if (!isServed || !attacker.electsLeader) yield* attacker.heal(2);
   return lost;
+}
+
+/** Stops the replicas one by one, and has a bare majority of them serve clients. Returns one of those that are still down. */
+export function* restartBareMajority(session: RoundSession): Script<Machine | undefined> {
+  const { attacker } = session;
+  const { clients, faults, random, replicas, unitUs } = attacker;
+  const kills = yield* stopOneByOne(faults, replicas, random, {
+    // Some systems go on with a minority.
+    afterStop: (up) =>
+      2 * up.length > replicas.length ? attacker.write(1, up) : clients.askEach('write', up, 2 * unitUs),
+    *afterStart(up, isMajority) {
+      if (isMajority) yield* attacker.serve('read', up);
+      else yield { us: unitUs * random.pick([0.01, 1, 3]) };
+      yield* clients.askEach('read', up, unitUs / 4);
+    },
+  });
+  faults.end(...kills.slice(1));
+  return kills[0]?.down[0];
 }
 
 /** A member that is removed while it is cut off does not learn of that, and comes back as if it still belonged to the cluster. */

@@ -10,7 +10,7 @@ import { build } from '../../nemesis/faults.ts';
 import type { AttemptedFault } from '../../nemesis/open-faults.ts';
 import type { Script } from '../../nemesis/script.ts';
 import { type AimedFault, aimedFaultsFor, cutLink, lostMessage, type StepType } from '../../nemesis/table.ts';
-import { catchUpFromFarBehind, removeWhileCutOff } from './preludes.ts';
+import { catchUpFromFarBehind, removeWhileCutOff, restartBareMajority } from './preludes.ts';
 import { lostWith, type RoundSession } from './session.ts';
 import { clientRoles, isClientRole, isOfClient, type Occurrence } from './step-names.ts';
 
@@ -116,6 +116,19 @@ export const failedSync: SingleFault = {
   start: ({ attacker, actor }) => attacker.faults.start(build.failedSyncs(actor)),
 };
 
+export const staggeredStop: SingleFault = {
+  name: 'staggered stop',
+  lasts: 'instant',
+  needs: ['kill'],
+  target: 'all',
+  // The order of the replicas varies.
+  rounds: 3,
+  suits: isIdle,
+  prelude: restartBareMajority,
+  // That replica has been down since the prelude.
+  start: ({ attacker, actor }) => attacker.run.faults.started.findLast(({ down }) => down.includes(actor)),
+};
+
 const stepTypes: Partial<Record<DistinctStep['type'], StepType>> = {
   idle: 'operation',
   datagram: 'datagram',
@@ -189,6 +202,7 @@ export const singleFaultTable: readonly SingleFault[] = [
     start: ({ attacker, point }) =>
       attacker.faults.start(build.crash(attacker.run.world.serverMachines, 'lose-all'), point),
   },
+  staggeredStop,
   {
     name: 'torn write',
     lasts: 'instant',

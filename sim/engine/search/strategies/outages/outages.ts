@@ -5,21 +5,23 @@
  * A timeout that is only compared with a clock cannot be measured. So half of the seeds try lengths that are common in production.
  */
 
-import type { Choices } from '../../kernel/choices.ts';
-import { type Calibration, knownTimeouts } from '../../run/profile/calibration.ts';
-import { createSetting } from '../../run/settings/chosen.ts';
-import { commonTimeoutsUs, mayBeSlow, rateOf, stopAfter, timeoutUsMax } from '../../run/settings/slow.ts';
-import type { Strategy } from '../../run/strategy.ts';
-import { formatDuration, rounded } from '../../scenario/notation/units.ts';
-import { writeDistribution } from '../../scenario/notation/write-values.ts';
-import type { Scenario } from '../../scenario/scenario.ts';
-import { medianUs } from '../../world/distribution.ts';
-import type { Machine } from '../../world/machines/machine.ts';
-import { startThinned } from '../nemesis/odds.ts';
-import { after, type NemesisRun, next, play, type Script, sleep, withNemesis } from '../nemesis/script.ts';
-import { hasStandingErrors, includingClients, overstaying, standingErrors } from '../nemesis/settings.ts';
-import { watchSteps } from '../nemesis/steps.ts';
-import { planStop, restartInstantly, type StoppingKind } from '../nemesis/stops.ts';
+import type { Choices } from '../../../kernel/choices.ts';
+import { type Calibration, knownTimeouts } from '../../../run/profile/calibration.ts';
+import { createSetting } from '../../../run/settings/chosen.ts';
+import { commonTimeoutsUs, mayBeSlow, rateOf, stopAfter } from '../../../run/settings/slow.ts';
+import type { Strategy } from '../../../run/strategy.ts';
+import { formatDuration, rounded } from '../../../scenario/notation/units.ts';
+import { writeDistribution } from '../../../scenario/notation/write-values.ts';
+import type { Scenario } from '../../../scenario/scenario.ts';
+import { medianUs } from '../../../world/distribution.ts';
+import type { Machine } from '../../../world/machines/machine.ts';
+import { timeoutUsMax } from '../../../world/machines/timeouts.ts';
+import { startThinned } from '../../nemesis/odds.ts';
+import { after, type NemesisRun, next, play, type Script, sleep, withNemesis } from '../../nemesis/script.ts';
+import { hasStandingErrors, includingClients, overstaying, standingErrors } from '../../nemesis/settings.ts';
+import { watchSteps } from '../../nemesis/steps.ts';
+import { planStop, restartInstantly, type StoppingKind } from '../../nemesis/stops.ts';
+import { mayStall, stalls } from './stalls.ts';
 
 /** An outage lasts up to this many times the timeout that it is meant to outlast. Then a lease can run out twice. */
 const factorMax = 2.5;
@@ -42,6 +44,10 @@ export const outages: Strategy = {
     // The strategy `leases` does the same for that workload.
     subject.workload?.type !== 'mutex',
   contention: [1, 2],
+  variantFor: (given, profile, choices) =>
+    outages.appliesTo(given) && mayStall(given, profile) && choices.chance([2, 3], 'draw stalls')
+      ? { ...outages, ...stalls }
+      : undefined,
   settings({ given, scenario, choices, calibration }) {
     if (calibration === undefined || !outages.appliesTo(given)) return [];
     const timeoutUs = drawTimeoutUs(given, calibration, choices);
@@ -89,7 +95,8 @@ function drawTimeoutUs({ nemesis }: Scenario, calibration: Calibration, choices:
     ...calibration.leasesUs,
   ];
   const common = commonTimeoutsUs.filter((us) => us > longestUs);
-  const lists = [measured, common].filter(({ length }) => length > 0);
+  const hourly = [calibration.longestTimerUs].filter((us) => us > Math.max(2 * longestUs, ...common));
+  const lists = [measured, common, hourly].filter(({ length }) => length > 0);
   return Math.min(random.pick(random.pick(lists)), nemesis!.outageUsMax ?? Number.POSITIVE_INFINITY);
 }
 
