@@ -158,6 +158,8 @@ export class Interview {
     if (alone.language === 'javascript') choices.push([alone, 'Nothing, or only its other copies']);
     const isGuessed = ([{ machines }]: (typeof choices)[number]) =>
       JSON.stringify(machines) === JSON.stringify(guess?.machines);
+    if (guess !== undefined && !choices.some(isGuessed))
+      choices.unshift([guess, `The stores of its Compose file: ${Object.keys(guess.machines).join(', ')}`]);
     const library = await this.#prompts.choose(
       'What does it talk to?',
       choices,

@@ -12,6 +12,7 @@ import type { ServerAddress } from './addresses.ts';
 import type { MachineEntries } from './cluster-job.ts';
 import { GoPrograms } from './go-programs.ts';
 import { type Language, languageOfProject, sourceFiles } from './languages.ts';
+import { ProjectPrograms } from './programs.ts';
 import { ownSource } from './project-files.ts';
 import { headlineOfProject } from './readme.ts';
 import { words } from './words.ts';
@@ -36,22 +37,34 @@ export function libraryOfProject(): Library | undefined {
   const subject = words.lockLibrary.test(headline) ? 'locks' : words.cache.test(headline) && 'caches';
   if (!subject) return undefined;
   const language = languageOfProject() ?? 'javascript';
-  const source = (sourcesOfLibraries[language] ?? sourceBesideStores)();
+  const containers = readableContainers();
+  const source = (sourcesOfLibraries[language] ?? (() => sourceBeside(containers, language)))();
   if (source === undefined) return undefined;
   const isQuorum = words.lockOnQuorum.test(`${headline} ${source}`);
-  const composed = storesOfCompose(isQuorum);
-  if (Object.keys(composed).length > 0) return { subject, ...talkingTo(composed) };
   const store = (['redis', 'postgres'] as const).find((each) => words[each].test(`${headline} ${source}`));
+  const composed = storesOf(containers, isQuorum);
+  // The Compose file may only be there for something else, such as an example.
+  if (Object.keys(composed).some((name) => name.startsWith(store ?? '')))
+    return { subject, ...talkingTo(composed) };
   // Only a library in JavaScript can run without servers, because skerry can call its functions.
   if (store === undefined && language !== 'javascript') return undefined;
   return libraryOn(subject, store, store === 'redis' && isQuorum ? 3 : 1);
 }
 
-const containersOf = (store: LibraryStore): Container[] =>
-  readContainers().filter(({ image }) => serviceOfImage(image) === store);
+/** A template may only be named like a Compose file. */
+function readableContainers(): Container[] {
+  try {
+    return readContainers();
+  } catch (error) {
+    if (error instanceof UsageError) return [];
+    throw error;
+  }
+}
 
 /** The machines for the project's Compose file. Several Redis servers are only independent of each other if the library asks a quorum. */
-function storesOfCompose(isQuorum: boolean): MachineEntries {
+function storesOf(containers: readonly Container[], isQuorum: boolean): MachineEntries {
+  const containersOf = (store: LibraryStore) =>
+    containers.filter(({ image }) => serviceOfImage(image) === store);
   const [redis, [postgres]] = [containersOf('redis'), containersOf('postgres')];
   const init = postgres?.initScripts.flatMap((path) => scriptsAt(path, '.sql')) ?? [];
   return {
@@ -104,10 +117,13 @@ const sourcesOfLibraries: Readonly<Partial<Record<Language, () => string | undef
   go: () => sourceOfGoLibrary(),
 };
 
-/** In any other language, a project counts as a library if its Compose file starts a store, and builds no program. Its code is not read. */
-function sourceBesideStores(): string | undefined {
-  const images = readContainers().map(({ image }) => image);
-  return images.some(serviceOfImage) && !images.includes('') ? '' : undefined;
+/** In any other language, a project only counts as a library if its Compose file starts a store, and it seems to have no server. */
+function sourceBeside(containers: readonly Container[], language: Language): string | undefined {
+  const images = containers.map(({ image }) => image);
+  if (!images.some(serviceOfImage) || images.includes('')) return undefined;
+  const source = ownSource(sourceFiles[language]);
+  const hasServer = new ProjectPrograms().servers.some((command) => !words.example.test(command));
+  return hasServer || words.webFramework.test(source) ? undefined : source;
 }
 
 const sourceOfGoLibrary = (): string | undefined =>

@@ -27,6 +27,8 @@ export const words = {
   lockOnQuorum: /redlock|quorum/i,
   /** In the code of a server. */
   listens: /\.listen\(/,
+  /** In the code of a web application that some other program serves. */
+  webFramework: /\b(Flask|FastAPI|Starlette)\(|\bDJANGO_SETTINGS_MODULE\b|@SpringBootApplication\b/,
   listensInPython:
     /\.(listen|serve_forever|start_server|create_server|add_insecure_port)\(|\b(Flask|FastAPI|aiohttp)\b/,
   /** In the path of a program that only shows how to use a library. */

@@ -180,13 +180,13 @@ async function findingsIn(group: Group, context: Triage): Promise<Identified[]> 
     // A new bug that was mistaken for an accepted one would let the sweep pass, so we then look harder.
     const looksHarder = isThorough || found.every(({ accepted }) => accepted);
     const limit = furtherRunsMax[looksHarder ? 'behindAccepted' : 'usually'];
-    const mayGuess =
-      (looksHarder || !isKnown) && found.length + resembling.length <= limit && examiner.mayGoOn();
+    const mayGuess = found.length + resembling.length <= limit && examiner.mayGoOn();
     if (!mayGuess && !looksHarder) break;
 
     // A run that no finding explains comes first, and when we look harder, even beyond the limit. Any other choice is a guess.
     const unexplained = waiting.find((run) => !found.some((finding) => explains(finding, run)));
     let next = unexplained;
+    if (next === undefined && isKnown && !looksHarder) break;
     if (mayGuess && group.isRare) next ??= withOtherIncident(waiting, found);
     if (mayGuess && shrinks) next ??= looksHarder ? waiting[0] : withFurtherFaults(waiting, found);
     if (next === undefined) break;

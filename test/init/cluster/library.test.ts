@@ -47,3 +47,16 @@ test.each([
 test('a project whose Compose file builds a program is no library', () => {
   expect(libraryWith('Distributed locks', { redis, app: { build: '.' } }, python)).toBeUndefined();
 });
+
+test('nor is a web application', () => {
+  const files = { ...python, 'app.py': 'from flask import Flask\napp = Flask(__name__)' };
+  expect(libraryWith('A shop with a Redis cache', { redis }, files)).toBeUndefined();
+});
+
+test.each([
+  ['has other stores', '{ services: { db: { image: postgres } } }'],
+  ['is a template', 'services: { db: { image: {{ .Image }}:x } }'],
+])('a Compose file that %s is ignored', (_, compose) => {
+  const files = { 'package.json': '{ "main": "index.js" }', 'index.js': '', 'compose.yaml': compose };
+  expect(libraryWith('Locks on Redis', {}, files)!.machines).toEqual({ redis: { service: 'redis' } });
+});

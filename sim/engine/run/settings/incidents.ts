@@ -107,8 +107,12 @@ const longestPause: IncidentKind = {
   name: 'a very long pause',
   draw({ targets, longestTimerUs }) {
     const forUs = Math.ceil(outlastFactor * longestTimerUs);
-    // The slow clients need some time to begin.
-    return { faults: [{ afterUs: Math.ceil(forUs / 10), forUs, fault: { kind: 'pause', targets } }] };
+    // The slow clients perform a few operations first.
+    return {
+      faults: [
+        { afterUs: Math.ceil((3 * forUs) / slowRun.operations), forUs, fault: { kind: 'pause', targets } },
+      ],
+    };
   },
 };
 
@@ -179,7 +183,7 @@ const slowDisk: IncidentKind = {
 /**
  * A numbered seed gets the kind at its number, modulo the length of this list. Seeds also cycle through the search strategies, of which
  * only the first and the third allow incidents. The list is ordered so that the first 21 seeds cover every kind with any cycle of four to
- * nine strategies.
+ * nine strategies. A system with very long timers gets `longestPause` in the place of their bad links.
  */
 const kinds = [
   ...[crashLoop, outage, slowDisk, badLink, badLink, outage, crashLoop, outage],
@@ -207,7 +211,11 @@ export function drawIncident(
   const listed = kinds[Number(seed) % kinds.length] ?? random.pick(kinds);
   // Ordinary seeds have bad links too, so this kind can spare every other round of the list.
   const isSpare = listed === badLink && Math.floor(Number(seed) / kinds.length) % 2 === 0;
-  const needsLongest = isSpare && incidents === 'any length' && timers.longestTimerUs > timerUsMax;
+  const needsLongest =
+    isSpare &&
+    incidents === 'any length' &&
+    timers.longestTimerUs > timerUsMax &&
+    (nemesis.outageUsMax ?? Infinity) > timerUsMax;
   const kind = [...(needsLongest ? [longestPause] : []), listed, longPause].find((each) =>
     each.isAllowed(nemesis),
   );

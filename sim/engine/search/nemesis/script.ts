@@ -119,7 +119,7 @@ export const freeClientsAtLast = ({ phases, pacing }: RunContext): void =>
  * Plays a script that takes over the run, and ends the safety phase when it returns.
  * @param script may return the strategy that is to go on instead
  */
-export function lead(run: NemesisRun, script: Script<Strategy | undefined>): void {
+export function lead(run: NemesisRun, script: Script<Pick<Strategy, 'install'> | undefined>): void {
   takeOver(run);
   holdSafety(run);
   function* whole(): Script {

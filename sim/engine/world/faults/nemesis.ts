@@ -102,7 +102,9 @@ export class Nemesis {
       for (const [index, { afterUs, forUs: wantedUs, fault }] of incident.faults.entries()) {
         const forUs = Math.min(wantedUs, this.untilUs - atUs - afterUs);
         const options = { label: `incident ${index + 1}`, forUs };
-        if (forUs > 0) this.#world.at(atUs + afterUs, () => this.inject(fault, options));
+        // A short run may have ended its safety phase by then.
+        const inject = () => this.#world.nowUs < this.untilUs && this.inject(fault, options);
+        if (forUs > 0) this.#world.at(atUs + afterUs, inject);
       }
     });
   }

@@ -3,6 +3,8 @@
  * ever expires in their runs. Clients are slowed down to match, which keeps a long run cheap.
  *
  * A timeout that is only compared with a clock cannot be measured. So half of the seeds try lengths that are common in production.
+ *
+ * Most seeds of a user's protocol or objects direct their clients instead; see `stalls.ts`.
  */
 
 import type { Choices } from '../../../kernel/choices.ts';

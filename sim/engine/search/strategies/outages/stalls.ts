@@ -11,6 +11,7 @@ import { rounded } from '../../../scenario/notation/units.ts';
 import { writeDistribution } from '../../../scenario/notation/write-values.ts';
 import { fixedPaceOf } from '../../../scenario/open.ts';
 import type { Scenario } from '../../../scenario/scenario.ts';
+import { allowsFault } from '../../../world/faults/permissions.ts';
 import { Attacker } from '../../nemesis/attacker.ts';
 import type { DirectedCall } from '../../nemesis/clients.ts';
 import { build } from '../../nemesis/faults.ts';
@@ -21,7 +22,7 @@ import { exchangeOf, type PeerMessage, watchSteps } from '../../nemesis/steps.ts
 
 const [roundsMax, clients] = [30, 4];
 /** A system with frequent heartbeats gets fewer and shorter stalls. */
-const eventsMax = { run: 6000, stall: 1500 };
+const eventsMax = { run: 8000, stall: 1500 };
 /** How many units of time a round may take besides its stall. */
 const roundUnits = 40;
 
@@ -32,6 +33,7 @@ const roundUnits = 40;
 export const mayStall = (given: Scenario, { kind, isBuiltIn, calibration }: Profile): boolean =>
   kind.isProtocol &&
   !isBuiltIn &&
+  (allowsFault(given.nemesis!, 'pause') || allowsFault(given.nemesis!, 'partition', 'one-way')) &&
   calibration?.writeUs !== undefined &&
   calibration.leasesUs.length === 0 &&
   fixedPaceOf(given).length === 0;
@@ -63,38 +65,49 @@ export const stalls: Pick<Strategy, 'undrawn' | 'settings' | 'install'> = {
   }),
 };
 
+/** If no stall has had an effect, the seed gets random faults instead. */
+function* stallWrites(attacker: Attacker): Script<Pick<Strategy, 'install'> | undefined> {
+  const { faults, nemesis, pacing } = attacker.run;
+  if (yield* attacker.awaitStart()) yield* playRounds(attacker);
+  if (faults.started.some((fault) => fault.tookEffect())) return undefined;
+  pacing.free();
+  return { install: () => nemesis.start() };
+}
+
 /** The exchanges of a write take turns. */
-function* stallWrites(attacker: Attacker): Script<undefined> {
-  const { world } = attacker.run;
-  if (!(yield* attacker.awaitStart())) return;
+function* playRounds(attacker: Attacker): Script {
+  const { world, scenario } = attacker.run;
   const exchanges = new Set<string | undefined>();
   const stop = watchSteps(world, { sent: (message) => void exchanges.add(exchangeOf(message)) });
   yield* attacker.write(2);
   stop();
   const turns = attacker.random.shuffled([...exchanges].filter((exchange) => exchange !== undefined));
-  for (let round = 0; round < roundsMax && turns.length > 0; round += 1) {
+  for (let round = 0; round < roundsMax && world.loop.event < scenario.shortRunEvents!; round += 1) {
     // If the system no longer works, it is for the recovery phase to judge that.
     if (!(yield* attacker.awaitRecovery())) return;
-    yield* stall(attacker, turns[round % turns.length]!);
+    yield* stall(attacker, turns[round % turns.length]);
   }
 }
 
-function* stall(attacker: Attacker, exchange: string): Script {
+/** @param exchange undefined if a write takes no message. A replica then stalls as the write begins */
+function* stall(attacker: Attacker, exchange: string | undefined): Script {
   const { calibration, faults, random, replicas, run, unitUs } = attacker;
   const write = yield* beginWrite(attacker);
+  const isAwaited = (message: PeerMessage) => exchangeOf(message) === exchange;
   const message = yield* next<PeerMessage>(
-    (end) => watchSteps(run.world, { sent: (each) => exchangeOf(each) === exchange && end(each) }),
-    { us: unitUs, until: () => write.isOver },
+    (end) => watchSteps(run.world, { sent: (each) => isAwaited(each) && end(each) }),
+    { us: exchange === undefined ? 1 : unitUs, until: () => write.isOver },
   );
-  if (message === undefined) return;
+  if (message === undefined && exchange !== undefined) return;
+  const victim = message?.from ?? random.pick(replicas);
   // A sender that is neither paused nor blocked would only send its message again.
-  const pause = random.below(3) > 0 ? faults.start(build.pause(message.from)) : undefined;
-  const delay = pause ? faults.hold(message) : faults.start(build.block(message.from, message.to));
+  const block = message && random.below(3) === 0 ? faults.start(build.block(victim, message.to)) : undefined;
+  const pause = block ? undefined : faults.start(build.pause(victim));
+  const delay = block ?? (message && faults.hold(message));
   if ((pause ?? delay) === undefined) return;
   const us = waitsOf(run.scenario, calibration).longestUs;
   yield { us, until: attacker.deadline(us, eventsMax.stall) };
-  const others = replicas.length > 1 ? attacker.besides(message.from) : replicas;
-  yield* attacker.write(1, others);
+  yield* attacker.write(1, replicas.length > 1 ? attacker.besides(victim) : replicas);
   faults.endAll();
   yield { us: 4 * unitUs, until: () => write.isOver };
   yield { us: unitUs };
