@@ -1,18 +1,22 @@
 /** The published bugs of the benchmark. */
 import type { SymptomName } from './symptoms.ts';
 
-export interface PublishedBug {
+interface PublishedRelease {
   readonly name: string;
   /** The URL of the issue or the pull request. */
   readonly report: string;
-  readonly registry: 'go' | 'npm';
-  /** The Go module or npm package that has the bug. */
+  readonly registry: 'go' | 'npm' | 'pypi';
+  /** The module or package that has the bug. */
   readonly module: string;
   /** Further modules of that registry that the system needs, as `name@version`. */
   readonly dependencies?: readonly string[];
   readonly affected: string;
   /** The nearest release with the fix that we could get from the registry. */
   readonly fixed: string;
+}
+
+/** A bug that `skerry run` is to find. */
+interface ScenarioBug extends PublishedRelease {
   /** What the fixed release still relies on, as the value of `assumes`. */
   readonly fixedAssumes?: string;
   /** The plain scenario, relative to `systemsFolder`. It names no times, targets or rates. */
@@ -22,9 +26,30 @@ export interface PublishedBug {
   readonly symptom: SymptomName;
 }
 
+/** A bug that `simulate` is to find. */
+interface TestedBug extends PublishedRelease {
+  /** A test for `node:test`, relative to `systemsFolder`. */
+  readonly test: string;
+  /** The message of the assertion that the bug fails. */
+  readonly message: string;
+}
+
+export type PublishedBug = ScenarioBug | TestedBug;
+
 export const systemsFolder = 'test/bench/published/systems';
 
 export const publishedBugs: readonly PublishedBug[] = [
+  {
+    name: 'bullmq-2466',
+    report: 'https://github.com/taskforcesh/bullmq/issues/2466',
+    registry: 'npm',
+    module: 'bullmq',
+    affected: '5.7.3',
+    fixed: '5.7.15',
+    scenario: 'bullmq/2466.yaml',
+    script: 'bullmq/2466-script.yaml',
+    symptom: 'jobsLeftAfterPowerFailure',
+  },
   {
     name: 'cacheable-970',
     report: 'https://github.com/jaredwray/cacheable/issues/970',
@@ -37,6 +62,17 @@ export const publishedBugs: readonly PublishedBug[] = [
     scenario: 'cacheable/970.yaml',
     script: 'cacheable/970-script.yaml',
     symptom: 'copyOutlivesItsTtl',
+  },
+  {
+    name: 'cachified-144',
+    report: 'https://github.com/epicweb-dev/cachified/issues/144',
+    registry: 'npm',
+    module: '@epic-web/cachified',
+    dependencies: ['fast-check@5'],
+    affected: '5.5.2',
+    fixed: '5.6.0',
+    test: 'cachified/144.mjs',
+    message: 'a read has not ended',
   },
   {
     name: 'dtm-272',
@@ -115,6 +151,18 @@ export const publishedBugs: readonly PublishedBug[] = [
     symptom: 'staleCopyAtAnotherNode',
   },
   {
+    name: 'hocuspocus-821',
+    report: 'https://github.com/ueberdosis/hocuspocus/issues/821',
+    registry: 'npm',
+    module: '@hocuspocus/server',
+    dependencies: ['@hocuspocus/provider@2.12.2', 'yjs@13', 'y-protocols@1', 'ws@8', 'pg@8'],
+    affected: '2.12.2',
+    fixed: '2.13.2',
+    scenario: 'hocuspocus/821.yaml',
+    script: 'hocuspocus/821-script.yaml',
+    symptom: 'emptyRead',
+  },
+  {
     name: 'nats-5205',
     report: 'https://github.com/nats-io/nats-server/issues/5205',
     registry: 'go',
@@ -134,6 +182,39 @@ export const publishedBugs: readonly PublishedBug[] = [
     fixed: 'v2.10.23',
     scenario: 'nats/6888.yaml',
     symptom: 'lostBucket',
+  },
+  {
+    name: 'otter-137',
+    report: 'https://github.com/maypok86/otter/issues/137',
+    registry: 'go',
+    module: 'github.com/maypok86/otter/v2',
+    dependencies: ['github.com/gomodule/redigo@v1.9.3'],
+    affected: 'v2.1.1',
+    fixed: 'v2.2.1',
+    scenario: 'otter/137.yaml',
+    symptom: 'emptyRead',
+  },
+  {
+    name: 'portalocker-139',
+    report: 'https://github.com/wolph/portalocker/issues/139',
+    registry: 'pypi',
+    module: 'portalocker[redis]',
+    affected: '4.1.0',
+    fixed: '4.2.0',
+    scenario: 'portalocker/139.yaml',
+    script: 'portalocker/139-script.yaml',
+    symptom: 'twoHoldersOnHealthyStore',
+  },
+  {
+    name: 'proper-lockfile-71',
+    report: 'https://github.com/moxystudio/node-proper-lockfile/issues/71',
+    registry: 'npm',
+    module: 'proper-lockfile',
+    affected: '3.2.0',
+    fixed: '4.0.0',
+    scenario: 'proper-lockfile/71.yaml',
+    script: 'proper-lockfile/71-script.yaml',
+    symptom: 'uncontendedLockLost',
   },
   {
     name: 'redsync-71',
@@ -157,5 +238,16 @@ export const publishedBugs: readonly PublishedBug[] = [
     scenario: 'redsync/151.yaml',
     script: 'redsync/151-script.yaml',
     symptom: 'lockDeletedByExtension',
+  },
+  {
+    name: 'sharedb-358',
+    report: 'https://github.com/share/sharedb/pull/358',
+    registry: 'npm',
+    module: 'sharedb',
+    dependencies: ['fast-check@5'],
+    affected: '1.3.2',
+    fixed: '1.3.3',
+    test: 'sharedb/358.mjs',
+    message: 'an editor got a change after it had unsubscribed',
   },
 ];

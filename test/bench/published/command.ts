@@ -7,9 +7,9 @@ import type { JsonReport } from '../../../reports/formats/json.ts';
 import { processorSeconds } from '../processor-time.ts';
 import { publishedBugs } from './bugs.ts';
 import { prepare } from './prepare.ts';
-import { resultOf } from './result.ts';
+import { resultOf, resultOfTest } from './result.ts';
 
-const columnWidths = [13, 8, 13, 16, 5, 5];
+const columnWidths = [18, 8, 13, 16, 5, 5];
 
 function printRow(...cells: string[]): void {
   const padded = cells.map((cell, column) => cell.padEnd(columnWidths[column] ?? 0));
@@ -35,21 +35,27 @@ export function published(args: string[]): void {
   printRow('bug', 'release', 'result', 'seed', 'seeds', 'CPU s', 'report');
   for (const bug of bugs) {
     const release = values.fixed ? bug.fixed : bug.affected;
-    const scenario = values.scripts ? bug.script : bug.scenario;
-    if (scenario === undefined) {
+    const file = values.scripts ? 'script' in bug && bug.script : 'test' in bug ? bug.test : bug.scenario;
+    if (!file) {
       printRow(bug.name, release, 'no script');
       continue;
     }
     try {
+      const folder = prepare(bug, release, checkout);
+      if ('test' in bug) {
+        const { output, seconds } = runTest(folder, basename(file), values.seeds);
+        const { result, seed = '' } = resultOfTest(readFileSync(output, 'utf8'), bug.message);
+        printRow(bug.name, release, result, seed, '', seconds.toFixed(0), output);
+        continue;
+      }
       const options = [
         ...(values.seeds === undefined ? [] : ['--seeds', values.seeds]),
         ...(values.fixed && bug.fixedAssumes ? ['--set', `assumes=${bug.fixedAssumes}`] : []),
       ];
-      const folder = prepare(bug, release, checkout);
-      const { file, seconds } = sweep(checkout, folder, basename(scenario), options);
-      const report: JsonReport = JSON.parse(readFileSync(file, 'utf8'));
+      const { file: output, seconds } = sweep(checkout, folder, basename(file), options);
+      const report: JsonReport = JSON.parse(readFileSync(output, 'utf8'));
       const { result, seed = '' } = resultOf(report, bug.symptom);
-      printRow(bug.name, release, result, seed, String(report.results.length), seconds.toFixed(0), file);
+      printRow(bug.name, release, result, seed, String(report.results.length), seconds.toFixed(0), output);
     } catch (error) {
       // One release that cannot be fetched or built should not cost the rest of the table.
       printRow(bug.name, release, 'error');
@@ -57,6 +63,16 @@ export function published(args: string[]): void {
       process.exitCode = 1;
     }
   }
+}
+
+/** Returns the file with what the test has printed, and the processor time. */
+function runTest(folder: string, file: string, seeds: string | undefined) {
+  const output = join(folder, `${basename(file, '.mjs')}.txt`);
+  if (seeds !== undefined) process.env.SKERRY_SEEDS = seeds;
+  const words = ['--test', '--test-reporter=spec', `--test-reporter-destination=${output}`, file];
+  const seconds = processorSeconds(words, folder);
+  delete process.env.SKERRY_SEEDS;
+  return { output, seconds };
 }
 
 /**

@@ -5,10 +5,10 @@ import { parseDraft } from '../../../sim/engine/scenario/index.ts';
 import { readDraft } from '../../../sim/sweep/load/drafts.ts';
 import { loadCatalogue } from '../../load.ts';
 import { publishedBugs, systemsFolder } from './bugs.ts';
-import { resultOf } from './result.ts';
+import { resultOf, resultOfTest } from './result.ts';
 import { type Failure, type SymptomName, symptoms } from './symptoms.ts';
 
-test.each(publishedBugs.flatMap(({ scenario, script = [] }) => [scenario, script].flat()))(
+test.each(publishedBugs.flatMap((bug) => ('scenario' in bug ? [bug.scenario, bug.script ?? []].flat() : [])))(
   '%s has only valid keys and values',
   async (file) => {
     const { catalogue } = await loadCatalogue({});
@@ -142,6 +142,22 @@ const examples: Record<SymptomName, { accepted: Failure[]; rejected: Failure[] }
     accepted: [queued({ type: 'info', return: 40 }), queued({ return: 60 })],
     rejected: [queued({ return: 25 }), queued({ key: 'b', return: 60 }), queued({ call: 35, return: 60 })],
   },
+  jobsLeftAfterPowerFailure: {
+    accepted: [failure({ check: 'invariants' }, [kill('worker', 5), kill('redis', 10), kill('api', 20)])],
+    rejected: [failure({ check: 'invariants' }, [kill('redis', 10), kill('worker', 20)])],
+  },
+  emptyRead: {
+    accepted: [reading(null, 'n1')],
+    rejected: [reading(1, 'n1'), reading(null, 'n1', [kill('n1', 25)])],
+  },
+  twoHoldersOnHealthyStore: {
+    accepted: [heldTwice(20)],
+    rejected: [withEvent(heldTwice(20), kill('redis', 25))],
+  },
+  uncontendedLockLost: {
+    accepted: [failure({ cause: { name: 'assertion "a lock that nobody else wants is kept"' } })],
+    rejected: [heldTwice(20)],
+  },
   copyOutlivesItsTtl: {
     accepted: [expired('app2')],
     rejected: [
@@ -167,4 +183,17 @@ test('only a failure with the symptom counts as found', () => {
   const other = { ...finding, seed: '2', run: { ...finding.run, trace: [kill('n2', 25)] } };
   expect(resultOf(report('failed', other, finding), 'staleReadWithoutKill').seed).toBe('3');
   expect(resultOf(report('inconclusive'), 'lostBucket')).toEqual({ result: 'inconclusive' });
+});
+
+test.each([
+  ['it is gone\n\nsimulate: seed 4 failed', { result: 'found', seed: '4' }],
+  [
+    'boom\n\nsimulate: seed 4 failed\n  seed 9 fails in another way: it is gone',
+    { result: 'found', seed: '9' },
+  ],
+  ['boom\n\nsimulate: seed 4 failed', { result: 'other failure', seed: '4' }],
+  ['simulate: inconclusive\nfail 1', { result: 'inconclusive' }],
+  ['pass 1', { result: 'passed' }],
+])('the output %j of a test', (output, result) => {
+  expect(resultOfTest(output, 'it is gone')).toEqual(result);
 });

@@ -19,3 +19,13 @@ export function resultOf({ findings, sweeps }: JsonReport, symptom: SymptomName)
   const other = findings.find(({ violations }) => violations.length > 0);
   return other === undefined ? { result: sweeps[0]!.verdict } : { result: 'other failure', seed: other.seed };
 }
+
+/** Whether the output of `node:test` shows a failure with this message. */
+export function resultOfTest(output: string, message: string): SearchResult {
+  const [, first] = /simulate: seed (\S+) failed/.exec(output) ?? [];
+  if (first === undefined) return { result: /\bpass 1\b/.test(output) ? 'passed' : 'inconclusive' };
+  if (!output.includes(message)) return { result: 'other failure', seed: first };
+  const [, other] =
+    new RegExp(`seed (\\S+) fails in another way: ${RegExp.escape(message)}`).exec(output) ?? [];
+  return { result: 'found', seed: other ?? first };
+}

@@ -156,6 +156,22 @@ export const symptoms = {
     );
     return write !== undefined && write.answer?.by !== read.answer?.by && !isClockSet;
   },
+
+  /** Jobs are left, although the worker has kept running since Redis was last killed. */
+  jobsLeftAfterPowerFailure: ({ violation, trace }) =>
+    violation.check === 'invariants' &&
+    serversKilledIn(trace).findLast((host) => host === 'redis' || host === 'worker') === 'redis',
+
+  /** A key that has been written is found empty, although no server has been killed. */
+  emptyRead: ({ violation: { about }, trace }) =>
+    about.operations?.findLast(({ f }) => f === 'get')?.output === null &&
+    serversKilledIn(trace).length === 0,
+
+  /** A lock has two holders, although its store has not been killed between their acquisitions. */
+  twoHoldersOnHealthyStore: twoHolders((holders) => serversKilledIn(eventsWhileHeld(holders)).length === 0),
+
+  uncontendedLockLost: ({ violation }) =>
+    violation.cause?.name === 'assertion "a lock that nobody else wants is kept"',
 } satisfies Record<string, Symptom>;
 
 export type SymptomName = keyof typeof symptoms;
