@@ -72,6 +72,7 @@ test('each folder of tests belongs to a folder of the source, or tests skerry as
     'released',
     'small-protocols',
     'transcripts',
+    'ways-in',
     'zoo',
   ];
   const others = foldersIn('test').filter((name) => !existsSync(`sim/${name}`) && !existsSync(name));

@@ -22,7 +22,7 @@ export function resultOf({ findings, sweeps }: JsonReport, symptom: SymptomName)
 
 /** Whether the output of `node:test` shows a failure with this message. */
 export function resultOfTest(output: string, message: string): SearchResult {
-  const [, first] = /simulate: seed (\S+) failed/.exec(output) ?? [];
+  const [, first] = /seed (\S+) failed/.exec(output) ?? [];
   if (first === undefined) return { result: /\bpass 1\b/.test(output) ? 'passed' : 'inconclusive' };
   if (!output.includes(message)) return { result: 'other failure', seed: first };
   const [, other] =

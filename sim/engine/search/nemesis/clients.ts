@@ -109,9 +109,14 @@ export class DirectedClients {
     this.#run.pacing.holdUsMax = usMaxOf;
   }
 
-  /** Leaves the clients to themselves, because they never wait to be asked. */
-  giveUp(): void {
+  /** Leaves the clients to themselves. */
+  letGo(): void {
     this.#run.pacing.free();
+  }
+
+  /** Like `letGo`, because they never wait to be asked. */
+  giveUp(): void {
+    this.letGo();
     this.#run.pacing.hasNeverWaited = true;
   }
 

@@ -106,7 +106,7 @@ const nthMax = 8;
 const newExchangeOdds = [1, 2, 4];
 const choicesMax = 2;
 /** Gives the others time to catch up with a message, and still lets it arrive before its sender gives up. */
-const raceUs = 1_500_000;
+const catchUpUs = 1_500_000;
 
 export class LongFaultChooser implements FaultChooser {
   readonly #nemesis: Nemesis;
@@ -153,7 +153,7 @@ export class LongFaultChooser implements FaultChooser {
       permissions.allows('packet', 'delay') &&
       random.below(4) > 0
     )
-      return [{ fault: build.message('held', message), forUs: raceUs }];
+      return [{ fault: build.message('held', message), forUs: catchUpUs }];
     const { draw } = aim === undefined ? random.pick(allowed) : allowed[aim.place % allowed.length]!;
     return draw({ message, lengthUs, forUs, random, nemesis }).map((each) => ({ forUs, ...each }));
   }

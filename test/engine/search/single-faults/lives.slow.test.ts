@@ -77,7 +77,11 @@ const catchUp = 'loss for good, after a catch-up from far behind';
 
 test('a staggered stop shows a Raft that elects a stale server after a start, and spares a correct one', async () => {
   onlyFaults('staggered stop');
-  expect(await resultOf(raft('votes for anybody after a start'))).not.toBe('passed');
+  const { run } = await phaseOf(raft('votes for anybody after a start'));
+  // Chance decides who wins the election.
+  let check: string | undefined;
+  for (let seed = 1; seed <= 6; seed += 1) check ??= (await run(singleFaultSeed(seed))).violations[0]?.check;
+  expect(check).toBe('linearizable');
   const [{ verdict, singleFaults }] = (await playWithPlans(raft())) as [Outcome];
   expect([verdict, singleFaults!.tried.length]).toEqual(['passed', 1]);
 });

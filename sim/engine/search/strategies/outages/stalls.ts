@@ -67,10 +67,10 @@ export const stalls: Pick<Strategy, 'undrawn' | 'settings' | 'install'> = {
 
 /** If no stall has had an effect, the seed gets random faults instead. */
 function* stallWrites(attacker: Attacker): Script<Pick<Strategy, 'install'> | undefined> {
-  const { faults, nemesis, pacing } = attacker.run;
+  const { faults, nemesis } = attacker.run;
   if (yield* attacker.awaitStart()) yield* playRounds(attacker);
   if (faults.started.some((fault) => fault.tookEffect())) return undefined;
-  pacing.free();
+  attacker.clients.letGo();
   return { install: () => nemesis.start() };
 }
 
