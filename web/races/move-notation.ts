@@ -1,5 +1,5 @@
 /** How the parts of an experiment are written in a file. They look just as they do in memory. */
-import { z } from 'zod';
+import * as z from 'zod';
 import { interruption } from '../../sim/engine/scenario/notation/interruption.ts';
 import { hostId, map, text } from '../../sim/engine/scenario/notation/values.ts';
 

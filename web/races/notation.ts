@@ -1,6 +1,6 @@
 /** What the race finder adds to scenario files: the keys of `model: self`, and the rules for its regression tests. */
 
-import { z } from 'zod';
+import * as z from 'zod';
 import type { PluginNotation } from '../../sim/engine/scenario/catalogue/plugin.ts';
 import { jsonPath } from '../../sim/engine/scenario/json-path.ts';
 import { report } from '../../sim/engine/scenario/notation/issues.ts';

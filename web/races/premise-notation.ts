@@ -2,7 +2,7 @@
  * The *premise* of a regression test: the responses that its requests get when they are sent one at a time. If those change, the requests
  * may no longer be able to show the bug.
  */
-import { z } from 'zod';
+import * as z from 'zod';
 import { map, text, whole } from '../../sim/engine/scenario/notation/values.ts';
 
 /** A request of the last group that a script sends together. A premise lists them in the order in which it sends them. */

@@ -1,6 +1,6 @@
 /** The keys that the plug-in adds to a workload of requests: which routes it tests, and how it looks at their state. */
 
-import { z } from 'zod';
+import * as z from 'zod';
 
 import { hintFor } from '../../sim/check/names/nearest.ts';
 import type { Workload } from '../../sim/engine/scenario/catalogue/workload.ts';

@@ -1,5 +1,5 @@
 /** The section `assumes`: what a system may count on, and how that limits the nemesis. */
-import { z } from 'zod';
+import * as z from 'zod';
 import type { Assumptions } from '../../../protocols/protocol.ts';
 import { medianUs } from '../world/distribution.ts';
 import { clock } from '../world/faults/clock.ts';

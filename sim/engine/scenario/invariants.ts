@@ -1,5 +1,5 @@
 /** The section `invariants`: queries and functions about the data of databases. */
-import { z } from 'zod';
+import * as z from 'zod';
 import type { Catalogue } from './catalogue/catalogue.ts';
 import { machineKindOf } from './machines/section.ts';
 import { entriesOf, type Machines } from './machines/spec.ts';

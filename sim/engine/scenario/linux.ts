@@ -1,5 +1,5 @@
 /** The section `linux`, which fixes choices that seeds would otherwise make. */
-import { z } from 'zod';
+import * as z from 'zod';
 import { type LinuxChoice, linuxChoiceNames } from '../world/programs/linux-choices.ts';
 import { entriesOf, isMaelstromNode, type Machines, protocolsOf } from './machines/spec.ts';
 import { map } from './notation/values.ts';

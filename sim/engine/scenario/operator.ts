@@ -1,5 +1,5 @@
 /** The section `operator`: the requests and commands that add and remove a member of a cluster of programs, and that do its chores. */
-import { z } from 'zod';
+import * as z from 'zod';
 import { didYouMean, listed } from '../../check/names/nearest.ts';
 import { isChangeOfMembers } from '../world/machines/operator.ts';
 import type { Fault, FaultKind, NemesisSpec, TimedFault } from '../world/spec.ts';

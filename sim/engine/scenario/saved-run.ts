@@ -1,5 +1,5 @@
 /** The section `saved`: what worked when a regression test was made. A later run only counts as a pass if it gets as far. */
-import { z } from 'zod';
+import * as z from 'zod';
 import { whenValid } from './notation/issues.ts';
 import { formatDuration } from './notation/units.ts';
 import { duration, map, text } from './notation/values.ts';

@@ -1,5 +1,5 @@
 /** The section `study`: what experiments have shown about a system. `search/profile/study.ts` performs them. */
-import { z } from 'zod';
+import * as z from 'zod';
 import type { LeaderKind } from '../world/faults/leader.ts';
 import { whenValid } from './notation/issues.ts';
 import { formatDuration } from './notation/units.ts';

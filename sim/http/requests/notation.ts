@@ -1,6 +1,6 @@
 /** The keys of `workload` that describe HTTP requests, as scenario files write them. */
 
-import { z } from 'zod';
+import * as z from 'zod';
 import { setUpProgram } from '../../engine/scenario/machines/program.ts';
 import { reject, report, whenValid } from '../../engine/scenario/notation/issues.ts';
 import { formatDuration } from '../../engine/scenario/notation/units.ts';

@@ -1,5 +1,5 @@
 /** Conditions that a scenario uses to recognise particular responses to a request, such as `{ status: 503, text: not the leader }`. */
-import { z } from 'zod';
+import * as z from 'zod';
 import { jsonPathProblem, select } from '../../engine/scenario/json-path.ts';
 import { report } from '../../engine/scenario/notation/issues.ts';
 import type { Received, ResponseCondition } from '../messages.ts';

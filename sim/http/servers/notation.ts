@@ -1,6 +1,6 @@
 /** The kinds of machines that speak HTTP for skerry: load balancers, and mocks of outside APIs. */
 
-import { z } from 'zod';
+import * as z from 'zod';
 import type { Ratio } from '../../../protocols/host.ts';
 import { entryNamedBy } from '../../engine/scenario/hosts.ts';
 import type { MachineKind } from '../../engine/scenario/machines/kind.ts';

@@ -3,7 +3,7 @@
 import { existsSync } from 'node:fs';
 import { dirname, extname, join, resolve } from 'node:path';
 import { isSeq, parseDocument } from 'yaml';
-import { z } from 'zod';
+import * as z from 'zod';
 import type { AcceptedFinding } from '../../../reports/result.ts';
 import { newerFormat } from '../../check/format-version.ts';
 import { type Cause, faultClasses, isSameCause, mayShow } from '../../check/index.ts';

@@ -2,7 +2,7 @@
 
 import { open } from 'node:fs/promises';
 import { dirname, resolve } from 'node:path';
-import { z } from 'zod';
+import * as z from 'zod';
 import { jsonTape } from '../../../reports/formats/json.ts';
 import { parseTape } from '../../../reports/formats/stored.ts';
 import { newerFormat } from '../../check/format-version.ts';

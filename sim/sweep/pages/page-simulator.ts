@@ -32,7 +32,7 @@ export function pageText(data: object, simulator: PageSimulator | typeof localSe
 }
 
 /** Base64 contains nothing that could be mistaken for markup. */
-const packed = (text: string): string => gzipSync(text).toString('base64');
+const packed = (text: string): string => gzipSync(text, { level: 9 }).toString('base64');
 
 /** Bundles by what they contain: the pages of one command often need the same. */
 const bundled = new Map<string, Promise<PageSimulator>>();

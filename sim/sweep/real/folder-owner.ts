@@ -1,7 +1,7 @@
 /** Remembers whose files a folder contains, so that no other server starts on them. */
 import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { z } from 'zod';
+import * as z from 'zod';
 
 /** Programs cannot create a file with this name. */
 const fileName = '~owner.json';

@@ -3,7 +3,7 @@
  * on the way. The state in which it ends is compared with the one that it reaches without a fault. `../recovery/` has the parts.
  */
 
-import { z } from 'zod';
+import * as z from 'zod';
 import { distinctBy } from '../../../sim/check/collections.ts';
 import type { Interruption } from '../../../sim/engine/scenario/interruption.ts';
 import { map, nameOf, text, whole } from '../../../sim/engine/scenario/notation/values.ts';

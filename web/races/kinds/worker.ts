@@ -3,7 +3,7 @@
  * after it.
  */
 
-import { z } from 'zod';
+import * as z from 'zod';
 import { distinctBy } from '../../../sim/check/collections.ts';
 import type { Violation } from '../../../sim/check/verdict.ts';
 import { text, whole } from '../../../sim/engine/scenario/notation/values.ts';

@@ -1,4 +1,4 @@
-import { z } from 'zod';
+import * as z from 'zod';
 import type { FaultOf } from '../../world/spec.ts';
 import { reject, whenValid } from '../notation/issues.ts';
 import { formatDuration, formatPpm } from '../notation/units.ts';

@@ -1,5 +1,5 @@
 /** How the nemesis is written: what it may do, and how often. */
-import { z } from 'zod';
+import * as z from 'zod';
 import { faultInjectors } from '../../world/faults/injectors.ts';
 import type { FaultKind, NemesisKind, NemesisSpec } from '../../world/spec.ts';
 import { type Context, reject, report, unknownName, whenValid } from '../notation/issues.ts';

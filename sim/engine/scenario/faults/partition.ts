@@ -1,4 +1,4 @@
-import { z } from 'zod';
+import * as z from 'zod';
 import { listed } from '../../../check/names/nearest.ts';
 import type { FaultOf } from '../../world/spec.ts';
 import { report, whenValid } from '../notation/issues.ts';

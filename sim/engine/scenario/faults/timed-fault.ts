@@ -1,5 +1,5 @@
 /** How one entry of `faults:` is written: what breaks, and when. */
-import { z } from 'zod';
+import * as z from 'zod';
 import type { FaultKind, TimedFault, Trigger } from '../../world/spec.ts';
 import { type Context, reject, report, whenValid } from '../notation/issues.ts';
 import { formatDuration } from '../notation/units.ts';

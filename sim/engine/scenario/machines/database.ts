@@ -1,6 +1,6 @@
 /** The entries of `machines` that are database servers. */
 
-import { z } from 'zod';
+import * as z from 'zod';
 import { type Context, reject, whenValid } from '../notation/issues.ts';
 import { formatDuration } from '../notation/units.ts';
 import { map, nameOf, positiveDuration, text } from '../notation/values.ts';

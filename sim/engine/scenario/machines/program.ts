@@ -1,5 +1,5 @@
 /** The entries of `machines` that run an ordinary program. */
-import { z } from 'zod';
+import * as z from 'zod';
 import { whenValid } from '../notation/issues.ts';
 import { formatDuration } from '../notation/units.ts';
 import { map, positiveDuration, text, whole } from '../notation/values.ts';

@@ -1,5 +1,5 @@
 /** The entries of `machines` that run a protocol. */
-import { z } from 'zod';
+import * as z from 'zod';
 import { whenValid } from '../notation/issues.ts';
 import { map, optionValue, text, whole } from '../notation/values.ts';
 import type { MachineKind } from './kind.ts';

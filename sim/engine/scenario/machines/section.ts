@@ -1,6 +1,6 @@
 /** The section `machines`, which has entries of all kinds. */
 
-import { z } from 'zod';
+import * as z from 'zod';
 import type { Catalogue } from '../catalogue/catalogue.ts';
 import { sharedNameOf, splitNumber } from '../hosts.ts';
 import { withModulePath } from '../module-path.ts';

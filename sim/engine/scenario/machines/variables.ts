@@ -1,5 +1,5 @@
 /** The notation of `env`. Unlike in a shell or a Compose file, no variable is filled in, because a run must not depend on its computer. */
-import { z } from 'zod';
+import * as z from 'zod';
 import { report } from '../notation/issues.ts';
 
 /** `${NAME}` or `${NAME:-default}`. A second `$` before it says that it is meant literally. */

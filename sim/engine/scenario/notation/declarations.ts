@@ -1,6 +1,6 @@
 /** Validates what the protocols of a scenario declare. Users may write that in plain JavaScript, so its types cannot be trusted. */
 
-import { z } from 'zod';
+import * as z from 'zod';
 import type { Part } from '../../../../protocols/building-blocks/system.ts';
 import type { Guarantees } from '../../../../protocols/guarantees.ts';
 import { isMap } from '../../../check/plain.ts';

@@ -1,5 +1,5 @@
 /** How a file says that a request is interrupted. */
-import { z } from 'zod';
+import * as z from 'zod';
 import { interruptionKinds } from '../interruption.ts';
 import { map, nameOf, text, whole } from './values.ts';
 

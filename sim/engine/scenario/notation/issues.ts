@@ -1,5 +1,5 @@
 /** Turns zod's issues into skerry's problems. It uses their fields, because zod's messages depend on its locale. */
-import { z } from 'zod';
+import * as z from 'zod';
 import { spelledAsKnown } from '../../../check/names/letter-case.ts';
 import { hintFor, listed, nearest } from '../../../check/names/nearest.ts';
 import { isMap } from '../../../check/plain.ts';

@@ -1,5 +1,5 @@
 /** The section `network` of a scenario file. */
-import { z } from 'zod';
+import * as z from 'zod';
 import type { NetworkSpec } from '../../world/spec.ts';
 import { whenValid } from './issues.ts';
 import {

@@ -2,7 +2,7 @@
  * Turns valid sections into a scenario. It looks names up in the catalogue, and checks whether the sections fit together.
  */
 
-import { z } from 'zod';
+import * as z from 'zod';
 import type { Part } from '../../../../protocols/building-blocks/system.ts';
 import type { OptionValues } from '../../../../protocols/options.ts';
 import type { Protocol } from '../../../../protocols/protocol.ts';

@@ -3,7 +3,7 @@
  * and the reference in docs/reference/scenarios.md. `resolve.ts` checks what depends on the catalogue or on several sections.
  */
 
-import { z } from 'zod';
+import * as z from 'zod';
 import type { BuggifySpec, ClockSpec, DiskSpec, TimeServiceSpec } from '../../world/spec.ts';
 import { assumes } from '../assumptions.ts';
 import type { Catalogue, workloadKeys } from '../catalogue/catalogue.ts';

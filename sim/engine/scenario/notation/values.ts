@@ -2,7 +2,7 @@
  * Schemas of single values of a scenario file: durations, odds, distributions, names. Each describes its notation to
  * editors, checks it, and turns it into what `sim/engine/world/spec.ts` expects. `write-values.ts` is the inverse.
  */
-import { z } from 'zod';
+import * as z from 'zod';
 import type { Ratio } from '../../../../protocols/host.ts';
 import type { Bandwidth, Bounds, Distribution, LinkSpec, Storage, Targets } from '../../world/spec.ts';
 import { type Context, reject, report, whenValid, withFacts } from './issues.ts';

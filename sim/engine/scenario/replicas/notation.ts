@@ -1,5 +1,5 @@
 /** The key `replicas`, by which a scenario says which of its entries are replicas of each other. */
-import { z } from 'zod';
+import * as z from 'zod';
 import { listed } from '../../../check/names/nearest.ts';
 import { entryNamedBy } from '../hosts.ts';
 import type { Machines } from '../machines/spec.ts';

@@ -1,5 +1,5 @@
 /** What the yaml blocks of a lesson may contain. `reports/page/lesson/lesson.ts` says what it means. */
-import { z } from 'zod';
+import * as z from 'zod';
 import { tools } from '../../../../reports/page/cluster/actions.ts';
 import { duration, signedDuration } from '../../../engine/scenario/notation/values.ts';
 

@@ -1,6 +1,6 @@
 /** Reads the hand-written part of a scenario, so that `skerry init` respects the owner's requests and sign-in steps while it learns. */
 
-import { z } from 'zod';
+import * as z from 'zod';
 import { isMap, propertiesOf } from '../../../../sim/check/plain.ts';
 import type { DataMap } from '../../../../sim/engine/scenario/notation/source.ts';
 import { asRequest } from '../../../../sim/http/requests/local-steps.ts';
