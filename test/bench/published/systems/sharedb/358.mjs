@@ -62,7 +62,7 @@ const steps = fc.array(
   }),
 );
 
-test('no edit is lost, and exactly the subscribers follow the document', () =>
+await test('no edit is lost, and exactly the subscribers follow the document', () =>
   simulate(async (sim) => {
     const [hub, ...editors] = await sim.machines('n', 4, (m) => (m.id === 'n1' ? server(m) : editor(m)));
     const [wanted, added] = [[true, true, true], []];
