@@ -160,7 +160,7 @@ export const publishedBugs: readonly PublishedBug[] = [
     fixed: '2.13.2',
     scenario: 'hocuspocus/821.yaml',
     script: 'hocuspocus/821-script.yaml',
-    symptom: 'emptyRead',
+    symptom: 'emptyReadWithoutFault',
   },
   {
     name: 'nats-5205',

@@ -85,6 +85,8 @@ function expired(by: string): Failure {
   return failure({ check: 'bounded-staleness', about: { operations } });
 }
 
+const askingForJob = { type: 'statement', text: 'BZPOPMIN bull:jobs:marker 5' };
+
 const examples: Record<SymptomName, { accepted: Failure[]; rejected: Failure[] }> = {
   uncompensatedStep: {
     accepted: [halfBooked('failed', 4)],
@@ -143,12 +145,16 @@ const examples: Record<SymptomName, { accepted: Failure[]; rejected: Failure[] }
     rejected: [queued({ return: 25 }), queued({ key: 'b', return: 60 }), queued({ call: 35, return: 60 })],
   },
   jobsLeftAfterPowerFailure: {
-    accepted: [failure({ check: 'invariants' }, [kill('worker', 5), kill('redis', 10), kill('api', 20)])],
-    rejected: [failure({ check: 'invariants' }, [kill('redis', 10), kill('worker', 20)])],
+    accepted: [failure({ check: 'invariants' }, [askingForJob, kill('redis', 10)])],
+    rejected: [failure({ check: 'invariants' }, [kill('redis', 10), askingForJob])],
   },
   emptyRead: {
     accepted: [reading(null, 'n1')],
     rejected: [reading(1, 'n1'), reading(null, 'n1', [kill('n1', 25)])],
+  },
+  emptyReadWithoutFault: {
+    accepted: [reading(null, 'n1', [{ type: 'fault', atUs: 50 }])],
+    rejected: [reading(1, 'n1'), reading(null, 'n1', [{ type: 'fault', atUs: 5 }])],
   },
   twoHoldersOnHealthyStore: {
     accepted: [heldTwice(20)],

@@ -37,6 +37,15 @@ function staleRead(condition: (stale: StaleRead) => boolean): Symptom {
   };
 }
 
+/** The symptom of a read that has found nothing after a write, whichever check has noticed that, under a further condition. */
+function emptyRead(condition: (empty: Failure & Record<'write' | 'read', Operation>) => boolean): Symptom {
+  return (failure) => {
+    const { operations = [] } = failure.violation.about;
+    const [write, read] = [operations[0], operations.findLast(({ f }) => f === 'get')];
+    return read?.output === null && condition({ write: write!, read, ...failure });
+  };
+}
+
 /** The events from the call of one operation to the return of another. */
 const between = (trace: Failure['trace'], first: Operation, last: Operation) =>
   trace.filter(({ atUs }) => first.callUs! <= atUs && atUs <= (last.returnUs ?? last.callUs!));
@@ -157,15 +166,22 @@ export const symptoms = {
     return write !== undefined && write.answer?.by !== read.answer?.by && !isClockSet;
   },
 
-  /** Jobs are left, although the worker has kept running since Redis was last killed. */
-  jobsLeftAfterPowerFailure: ({ violation, trace }) =>
-    violation.check === 'invariants' &&
-    serversKilledIn(trace).findLast((host) => host === 'redis' || host === 'worker') === 'redis',
+  /** Jobs are left, and no worker has asked for one since Redis was last killed. */
+  jobsLeftAfterPowerFailure({ violation, trace }) {
+    const killedAt = trace.findLastIndex((event) => event.type === 'kill' && event.host === 'redis');
+    const askedAt = trace.findLastIndex(
+      (event) => event.type === 'statement' && event.text.startsWith('BZPOPMIN'),
+    );
+    return violation.check === 'invariants' && killedAt > askedAt;
+  },
 
-  /** A key that has been written is found empty, although no server has been killed. */
-  emptyRead: ({ violation: { about }, trace }) =>
-    about.operations?.findLast(({ f }) => f === 'get')?.output === null &&
-    serversKilledIn(trace).length === 0,
+  /** A key that has been written is found empty, although no server has been killed in between. */
+  emptyRead: emptyRead(({ write, read, trace }) => serversKilledIn(between(trace, write, read)).length === 0),
+
+  /** A key that has been written is found empty before any fault has begun. */
+  emptyReadWithoutFault: emptyRead(
+    ({ read, trace }) => !trace.some(({ type, atUs }) => type === 'fault' && atUs <= read.returnUs!),
+  ),
 
   /** A lock has two holders, although its store has not been killed between their acquisitions. */
   twoHoldersOnHealthyStore: twoHolders((holders) => serversKilledIn(eventsWhileHeld(holders)).length === 0),
